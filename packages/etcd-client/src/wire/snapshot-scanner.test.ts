@@ -71,7 +71,7 @@ test('an end inside a message is detected', () => {
 
 test.each([
   ['a compressed message', framed(hex('1801'), 2, 1), 'compressed'],
-  ['an unknown flag', framed(hex('1801'), 2, 2), 'not a flag'],
+  ['an unknown flag', framed(hex('1801'), 2, 2), 'not a valid gRPC compression flag'],
   ['a blob longer than its message', framed(hex('1a05 61')), 'a field declares 5 bytes, but only 1 are left'],
   ['a blob of 2^62 bytes', framed(hex('1a 808080808080808040')), 'bytes, but only 0 are left'],
   ['a field that ends with its tag', framed(hex('1a')), 'ends after a tag'],

@@ -57,7 +57,7 @@ export const LEFT_OUT = {
   immutable: 'Kubernetes does not allow this field to be changed back',
   infrastructure: 'it records the current state of a machine or disk',
   protected: 'etcd-ops never writes it',
-  kept: 'it is to be kept',
+  kept: 'the rollback is set to keep it, or an object that would be deleted with it',
   finished: 'it had already finished, and would run again if it were restored',
   snapshot: 'it cannot be bound to its old VolumeSnapshotContent, so a new snapshot would be taken under its name',
   'no-object': 'it is not a valid Kubernetes object',

@@ -26,13 +26,16 @@ const CACHE_BYTES = 2 * 1024 * 1024;
 export type CompactPhase = 'scan' | 'rows' | 'buckets' | 'hash';
 
 export interface CompactStoreOptions {
-  /** Revision to compact at; default: the file's last revision. Keeps the keys that exist at it, and all later rows. */
+  /**
+   * The revision to compact at. The default is the file's last revision. The keys that exist at this revision are kept, and so are all
+   * later rows.
+   */
   revision?: Revision | undefined;
   /** Keeps every row, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
-  /** If the source is an overlay that contains only changed pages, this file contains all other pages. */
+  /** Set if the source is an overlay, which is a database file that contains only changed pages. All other pages are read from `lower`. */
   lower?: LowerFile | undefined;
   signal?: AbortSignal | undefined;
   /** Reports how many bytes of the source the phase has processed. */
@@ -49,8 +52,8 @@ export interface CompactStoreReport {
   rowsKept: number;
   rowsDropped: number;
   /**
-   * CRC-32C of the bucket's name and the copied rows, as read from the source. After a compaction at the last revision, it equals the
-   * HashKV result of the source.
+   * The CRC-32C of the bucket name `key` and the copied rows, as read from the source. After a compaction at the last revision, this value
+   * equals the HashKV result of the source.
    */
   hash: number;
   sourceBytes: number;
@@ -63,8 +66,8 @@ export interface CompactStoreReport {
  * Writes a compacted and defragmented copy of a database file. The target file appears only when it is complete and synced to disk. The
  * source is scanned twice, which needs 30 MB of memory plus 32 bytes for each user key.
  *
- * A tombstone at the compact revision is dropped, as in etcd before 3.4.34 and 3.5.16. HashKV and the current revision are the same as in
- * newer versions. Source of the rule: etcd server/storage/mvcc/kvstore_compaction.go.
+ * A tombstone at the compact revision is dropped, as in etcd before 3.4.34 and 3.5.16. Newer etcd versions keep that tombstone, but the
+ * HashKV result and the current revision are the same either way. Source of the rule: etcd server/storage/mvcc/kvstore_compaction.go.
  *
  * @throws EtcdOpsError ETCD_COMPACTED below the source's compact revision, REVISION_NOT_RESTORABLE above its last one, TARGET_OCCUPIED,
  * SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, CANCELLED, USAGE.

@@ -9,11 +9,12 @@ import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 /**
- * Copies the rows that survive a compaction to the new database, taking adjacent rows of a bbolt leaf together. Checks the order of rows
- * inside each leaf. `hash` is CRC-32C over the bucket's name and the copied rows as they were read, as HashKV computes it.
+ * Copies the rows that survive a compaction to the new database. Adjacent rows of a bbolt leaf are copied together, and the order of the
+ * rows in each leaf is checked. The returned `hash` is the CRC-32C over the bucket's name and the copied rows as they were read, as HashKV
+ * computes it.
  *
  * `edge` appends to the end of the bucket `key` in the new database. `dropped` marks the rows to leave out by their position in the source.
- * It covers only the first `rowCount` rows, and all later rows are kept.
+ * `dropped` covers only the first `rowCount` rows, and all later rows are kept.
  */
 export async function copyRows(
   source: BoltFile,

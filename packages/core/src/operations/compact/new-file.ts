@@ -35,7 +35,7 @@ export class NewFile implements AsyncDisposable {
 
   async publish(): Promise<void> {
     try {
-      // Unlike a rename, a link does not replace a file that another process created meanwhile.
+      // Use a hard link instead of a rename, because a rename would replace a file that another process has created in the meantime.
       await link(this.workPath, this.path);
       await rm(this.workPath);
       await syncDirectory(dirname(this.path));
@@ -53,7 +53,7 @@ export class NewFile implements AsyncDisposable {
   }
 }
 
-/** Removes the `.part` files of this target whose process has exited. */
+/** Deletes the temporary `.part` files that exited processes left behind for this target path. */
 async function removeStale(path: string): Promise<void> {
   const prefix = `${basename(path)}.`;
   for (const name of await readdir(dirname(path))) {

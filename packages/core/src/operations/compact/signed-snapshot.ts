@@ -22,7 +22,7 @@ interface SignedResult extends Record<string, unknown> {
 export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions<Report>, 'restore' | 'signal'> {
   /** Id of the request. */
   id: string;
-  /** The result as JSON. */
+  /** Builds the result of the restore, which is stored as JSON in the receipt. */
   resultOf: (report: Report, file: FileFacts) => SignedResult;
 }
 
@@ -46,7 +46,7 @@ export async function writeSignedSnapshot<Report>(
     const { path: builtPath, bytes } = built.file;
     const result = resultOf(built.report, { bytes, sha256: built.wholeSha256 });
     await stage.refuseIfLost();
-    // The receipt is written before the file appears, because a receipt without its file is ignored.
+    // Write the receipt before the snapshot file gets its final name. If the process dies in between, the receipt is simply ignored.
     await writeReceiptIn(dirname(path), { id, result });
     await rename(builtPath, file.workPath);
     await file.publish();
@@ -61,7 +61,9 @@ export async function writeSignedSnapshot<Report>(
   }
 }
 
-/** Returns the result of a request whose process was killed after it had completed the snapshot file, but before it could report. */
+/**
+ * Returns the result of a restore request whose process was killed after it completed the snapshot file, but before it reported the result.
+ */
 export async function finishKilledSnapshot(target: string, id: string): Promise<Record<string, unknown> | undefined> {
   const path = resolve(target);
   const receipt = await readReceiptIn(dirname(path));

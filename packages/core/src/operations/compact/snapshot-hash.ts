@@ -7,7 +7,10 @@ import { readAhead } from '../../file-io/copy-with-hash.ts';
 import { hashInWorker } from './hash-in-worker.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
-/** A checksum verification that runs while the source file is being read. Do not publish any output before `settle` has resolved. */
+/**
+ * A checksum verification that runs while the source file is being read. Do not move any output file to its final path before `settle` has
+ * resolved.
+ */
 export interface HashCheck {
   /** @throws EtcdOpsError SNAPSHOT_HASH_MISMATCH when the snapshot does not match etcd's hash. */
   settle(): Promise<void>;

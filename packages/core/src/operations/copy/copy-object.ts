@@ -24,15 +24,15 @@ export interface CopyObjectOptions {
   source: ObjectStore;
   target: ObjectStore;
   signal: AbortSignal;
-  /** Waits until this many bytes may be read. */
+  /** Limits the bandwidth: it resolves when the given number of bytes may be read. */
   pace: (bytes: number) => Promise<void>;
   /** Reports that this many more bytes of the object were read. */
   onBytes: (bytes: number) => void;
 }
 
 /**
- * A problem that affects only one object: the target has different content under its key (`differs`), or the object is unusable in the
- * source. The other objects are still copied.
+ * A problem that affects only one object. Either the target has different content under the same key (`differs`), or the object is unusable
+ * in the source. The other objects are still copied.
  */
 export class ObjectProblem extends Error {
   override readonly name = 'ObjectProblem';
@@ -54,7 +54,8 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
   const isSmall = item.bytes <= COPIED_WHOLE_BYTES_MAX && item.kind !== 'full';
   if (item.kind === 'delta' && !isSmall) await assertDeltaEnd(item, options);
   if (item.differs === true) {
-    // Reading the object shows whether the source is the damaged side. The size of a full snapshot was already compared with its manifest.
+    // The two stores differ. Read and verify a small source object, to find out whether the damage is in the source. A full snapshot is not
+    // read, because its size was already compared with its manifest.
     if (isSmall) await readChecked(item, options);
     throw differs(item, options.target);
   }
@@ -75,7 +76,7 @@ async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<
   return body;
 }
 
-/** Detects that a large delta is truncated. This takes one small read, and needs no decryption key. */
+/** Checks that a large delta is not truncated. This takes one small read, and needs no decryption key. */
 async function assertDeltaEnd({ key, bytes }: CopyItem, { source, signal }: CopyObjectOptions): Promise<void> {
   const encryption = key.endsWith('.age') ? 'age' : undefined;
   await readDeltaEnd(source, { key, bytes, encryption }, signal).catch(blameSource);
@@ -90,8 +91,8 @@ function blameSource(error: unknown): never {
 }
 
 /**
- * Builds the error for a key with different content in the target. A timeline record that appears during a copy may belong to another
- * cluster, so that error aborts the whole copy.
+ * Builds the error for a key that has different content in the target. Usually only that object is skipped. But a timeline record that
+ * appears in the target during a copy may belong to another cluster, so its error aborts the whole copy.
  */
 function differs({ key }: CopyItem, target: ObjectStore): Error {
   const error = otherObject(key, target.description);
@@ -108,7 +109,9 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
   return false;
 }
 
-/** Ignores the error for a target object that exceeds the size limit. It is longer than the source object, so the two differ. */
+/**
+ * Ignores the error that a target object is too large to read. The target object is then longer than the source object, so the two differ.
+ */
 function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
 }
@@ -146,7 +149,7 @@ async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncG
     }
     checksum.assert();
   } catch (error) {
-    // If the bytes were corrupted in transit, the stored object may still be intact.
+    // This error can mean that the bytes were corrupted in transit. It is rethrown as it is, because the stored object may still be intact.
     if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
     blameSource(error);
   }
@@ -189,7 +192,8 @@ class ObjectChecksum {
   /** @throws ObjectProblem */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
-    // A record that was rewritten since the listing may have another size. `assertDocument` verifies it by its own checksum.
+    // The size of a rewritable record is not checked, because the record may have changed since the listing. `assertDocument` verifies its
+    // embedded checksum instead.
     if (this.#bytes !== bytes && !isRewritable(key)) {
       throw damagedObject(key, `it has ${this.#bytes} bytes, but the store listed it with ${bytes}`);
     }
@@ -237,7 +241,10 @@ function decodeDocument(key: string, body: Buffer): void {
   }
 }
 
-/** Compares the source with a full snapshot that the target has without a manifest, as left by an interrupted copy or another daemon. */
+/**
+ * Checks that a full snapshot in the target has the same bytes as in the source. This is needed if the target has the snapshot without its
+ * manifest, which an interrupted copy or another daemon can leave behind.
+ */
 async function assertTargetHasSameFull(item: CopyItem, { target, signal, pace }: CopyObjectOptions): Promise<void> {
   const hash = createHash('sha256');
   for await (const chunk of target.stream(item.key, { signal })) {

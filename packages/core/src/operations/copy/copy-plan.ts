@@ -20,9 +20,12 @@ export interface CopyItem {
   key: string;
   /** Size as listed in the source. */
   bytes: number;
-  /** The SHA-256 of a full snapshot's stored bytes, in hex. A manifest has the value of its full snapshot. */
+  /** The SHA-256 of a full snapshot's stored bytes, in hex. For a manifest, this is the SHA-256 of the full snapshot that it describes. */
   sha256?: string;
-  /** True if the target has this full snapshot without a manifest. The existing data must be compared with the source before it is used. */
+  /**
+   * True if the target has this full snapshot without a manifest. The snapshot in the target must be compared with the source before the
+   * manifest is copied.
+   */
   isInDoubt?: boolean;
   /** True if the listings show that the target has different content under this key. The object is then not copied. */
   differs?: boolean;
@@ -49,7 +52,7 @@ export interface CopyPlanOptions {
   scope: CopyScope;
   /** Keys of full snapshots, deltas, lease objects and verification results that are not copied. */
   exclude: ReadonlySet<string>;
-  /** Deltas of the source that cannot be copied; the smaller deltas that they replace are copied instead. */
+  /** The keys of merged deltas in the source that cannot be copied. The smaller deltas that were merged into them are copied instead. */
   unusable?: ReadonlySet<string>;
   /** Whether to copy the pins that have not expired. It applies only to the scope `all`. */
   pins: boolean;
@@ -81,8 +84,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
     leases: leases.filter(({ key }) => !options.exclude.has(key)),
   }));
   const documents = documentsOf(sides, timelines, options);
-  // An empty target gets the timeline records first. If two copies into it start at the same time, only one of them can write these
-  // records.
+  // In an empty target, write the timeline records first. If two copies into that target start at the same time, only one of them can
+  // create these records.
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
@@ -94,8 +97,9 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
 }
 
 /**
- * Returns small deltas that must be copied although a merged delta replaces them. Garbage collection recognises a merge by its last input.
- * So if the target already has some inputs of a new merged delta, it needs the last input in order to delete them.
+ * Returns the small deltas that must be copied although they were merged into a larger delta. Garbage collection recognises a merged delta
+ * by the presence of its last input. If the target already has some inputs of a new merged delta, it can delete them only if it gets the
+ * last input too.
  */
 function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
@@ -118,8 +122,8 @@ function addTimeline(
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
     planner.addStage((full.hostFiles ?? []).map(({ key }) => ({ kind: 'host-files', key })));
-    // Conflicting deltas (`rivals`) are copied first, one at a time. An interrupted copy then never contains the rest of one history
-    // without the delta that reveals the other history.
+    // Copy the conflicting deltas of diverged histories (`rivals`) first, one at a time. Otherwise an interrupted copy could contain only
+    // one of the histories, and nothing in the target would show the conflict.
     if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
     // Deltas that end at or below this full snapshot belong to an older chain. Deltas that are older than every full snapshot are copied
     // after the oldest one.
@@ -148,9 +152,10 @@ function documentsOf(
     ({ record }) => record.until === undefined || Date.parse(record.until) > options.nowMs,
   );
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
-  // If a pin was removed at the target, its object stays there until its object lock expires.
+  // Do not copy a pin that was removed in the target. The object of a removed pin stays there until its object lock expires.
   for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
-  // A pin may be removed here but still exist in the off-site copy. Copying the backups back must not bring that pin back.
+  // A pin may have been removed in the primary store, but still exist in the off-site copy. Copying the backups back to the primary store
+  // must not recreate that pin.
   for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
@@ -191,7 +196,8 @@ class CopyPlanner {
     const found = this.#targetFulls.get(key);
     const isThere = target.objects.has(key);
     if (target.objects.has(record) && !isThere) {
-      // The target has the manifest, but has lost the snapshot. The manifest is copied first, which compares it with the one in the target.
+      // The target has the manifest, but has lost the snapshot. Copy the manifest first, because that step checks that both stores have the
+      // same manifest.
       this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
@@ -240,16 +246,16 @@ class CopyPlanner {
 }
 
 /**
- * Returns whether source and target may have different content under this key. Each store may have its own timeline record, and
- * same-history.ts has already compared the timelines.
+ * Returns whether the source and the target are allowed to have different content under this key. That is allowed for timeline records,
+ * because each store may have created its own, and same-history.ts has already compared the timelines.
  */
 function mayDiffer(key: string): boolean {
   return isRewritable(key) || parseObjectKey(key)?.kind === 'timeline';
 }
 
 /**
- * Returns whether an object may be overwritten. Only the cluster record is, when its configuration changes. `renewClusterRecord` copies
- * such changes.
+ * Returns whether an object may be overwritten. Only the cluster record is ever overwritten, when the cluster's configuration changes.
+ * `renewClusterRecord` copies those changes.
  */
 export function isRewritable(key: string): boolean {
   return parseObjectKey(key)?.kind === 'cluster';

@@ -31,8 +31,8 @@ import { Warning } from '../../base/warnings.ts';
 
 // Copies the backups of a cluster from one store to another. Only the objects that are missing in the target are copied.
 //
-// 1. The source is protected from garbage collection with a hold, and both stores are listed once. same-history.ts refuses a target that
-//    contains another cluster.
+// 1. A hold (a record that delays garbage collection) is written to the source, and both stores are listed once. same-history.ts refuses a
+//    target that contains another cluster.
 // 2. copy-scope.ts selects the full snapshots and deltas. beyond-policy.ts skips those that the target's retention policy would delete
 //    immediately.
 // 3. copy-plan.ts orders the objects in stages: the newest chain first, and within a chain the full snapshot, its manifest, and then its
@@ -94,30 +94,34 @@ export interface CopyReport {
   differing: string[];
   /** The full snapshots that were not copied because their upload to the source is still running or was interrupted. */
   incomplete: IncompleteEntry[];
-  /** The objects that garbage collection deleted from the source during the copy, despite the hold. */
+  /**
+   * The objects that garbage collection deleted from the source during the copy, although the copy had asked it to wait (with a hold
+   * record).
+   */
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
   foreign: number;
-  /** Warnings about the newest state that was requested, and about the records of the target. */
+  /** Warnings about the newest state, if that state was to be copied, and about the metadata records in the target. */
   warnings: Warning[];
   /**
-   * The reason why no hold could be written to the source. Only the grace period of garbage collection then protects the objects being
-   * read.
+   * The reason why the copy could not write a hold (a record that delays garbage collection) to the source. Without a hold, only the grace
+   * period of garbage collection protects the objects being read.
    */
   holdProblem?: string;
 }
 
 /**
- * Copies those backups of a cluster that the source has and the target is missing, so an interrupted copy can simply be started again. The
- * target is a valid repository throughout, and no backup is overwritten or deleted. Encrypted objects are copied unchanged, so no key is
- * needed.
+ * Copies the backups of a cluster from the source to the target. Objects that the target already has are skipped, so an interrupted copy
+ * can simply be started again. The target is a valid repository throughout, and no backup is overwritten or deleted. Encrypted objects are
+ * copied unchanged, so no key is needed.
  *
  * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS if the target has a diverged history; STORE_..., CANCELLED.
  */
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  // A source with `asOfMs` is a view of a versioned bucket at a past time, which retention cannot change.
+  // A hold protects the source from garbage collection. It is not needed if the source has `asOfMs`: that is a view of a versioned bucket
+  // at a past time, from which nothing can be deleted.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {
@@ -164,7 +168,8 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
 }
 
 /**
- * Warns about revisions after a gap. They are not copied, so nothing in the target would show that they were ever captured.
+ * Returns warnings about revisions that lie after a gap in the source. Those revisions are not copied, so without a warning nothing would
+ * show that they were ever captured.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE
  */
 function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
@@ -173,8 +178,8 @@ function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
 }
 
 /**
- * Runs the copy, and plans again after finding damage. The plan skips small deltas that a merged delta replaces, so they must be copied if
- * the merged delta is damaged.
+ * Runs the copy, and makes a new plan if it finds a damaged object. The first plan skips the small deltas that were merged into a larger
+ * delta. If that larger delta is damaged, the new plan copies the small deltas instead.
  */
 async function copyAroundDamage(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
   let known = 0;
@@ -236,8 +241,8 @@ class CopyRun {
   /** Keys of objects that could not be copied. */
   readonly leftBehind = new Set<string>();
   /**
-   * The first object that the source did not permit to be read. The object may be intact, so the copy fails after all other objects are
-   * done.
+   * The first permission error from reading a source object. The object may be intact, so it is not reported as damaged. Instead, the copy
+   * fails with this error after it has copied all other objects.
    */
   refusal: ObjectProblem | undefined;
   #objects = 0;
@@ -292,7 +297,7 @@ class CopyRun {
   async #copy(item: CopyItem): Promise<void> {
     this.#tried.add(item.key);
     if (this.#signal.aborted) throw cancelled(this.#signal.reason);
-    // Let the event loop run. Nothing else yields to it when both stores are local and the objects are small.
+    // Yield to the event loop. If both stores are local and the objects are small, the copy would otherwise block it.
     await nextTurn();
     if (this.#isLeftBehind(item)) return this.#done(item.bytes);
     let bytes = 0;
@@ -309,7 +314,8 @@ class CopyRun {
       },
     };
     try {
-      // The copy cannot verify an encrypted delta, but a verification with the decryption key may have recorded it as damaged.
+      // Check whether an earlier verification recorded this object as damaged. The copy cannot verify an encrypted delta itself, because it
+      // has no decryption key.
       const known = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
       if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
         throw damagedObject(item.key, known.reason);
@@ -338,7 +344,7 @@ class CopyRun {
     else if (!damaged.some((one) => one.key === key)) damaged.push({ key, reason: problem.message });
   }
 
-  /** Returns true for the remaining objects of a full snapshot if one of its objects could not be copied. */
+  /** Returns whether an object must be skipped because another object of the same full snapshot could not be copied. */
   #isLeftBehind({ kind, key }: CopyItem): boolean {
     if (kind === 'full') return this.leftBehind.has(manifestKey(key));
     if (kind !== 'manifest' && kind !== 'host-files') return false;

@@ -7,32 +7,32 @@ import { plannedLeases } from '../../repository/planning/planned-leases.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 
-/** The part of a repository to copy. */
+/** Selects which backups of a repository are copied. */
 export type CopyScope =
   | { kind: 'all' }
   /**
-   * The chain that a restore of the newest state uses. With `allowOlder`, the newest restorable state is accepted even if later revisions
-   * were captured.
+   * Copies the full snapshot and the deltas that a restore of the newest state would use. With `allowOlder`, the newest restorable state is
+   * accepted even if later revisions were captured and cannot be restored.
    */
   | { kind: 'newest'; allowOlder?: boolean }
-  /** This full snapshot and the contiguous deltas after it. */
+  /** Copies the full snapshot with this key, and the deltas that follow it without a gap. */
   | { kind: 'snapshot'; key: string }
-  /** Everything that is needed to restore any point in time since `timeMs` (milliseconds since the epoch). */
+  /** Copies everything that is needed to restore any point in time since `timeMs` (milliseconds since the epoch). */
   | { kind: 'since'; timeMs: number };
 
-/** The part of one timeline that is copied. */
+/** The backups to copy from one timeline. */
 export interface CopiedTimeline {
   timeline: number;
-  /** Sorted by revision, then by time. */
+  /** The full snapshots, sorted by revision and then by time. */
   fulls: FullEntry[];
-  /** Sorted by first revision, then by last revision. */
+  /** The deltas, sorted by first revision and then by last revision. */
   deltas: DeltaEntry[];
-  /** Sorted by revision, then by time. Lease objects whose records are in a copied delta are omitted. */
+  /** The lease objects, sorted by revision and then by time. A lease object is omitted if a copied delta already contains its records. */
   leases: LeaseEntry[];
 }
 
 /**
- * Selects what to copy. Deltas that a merged delta replaces are skipped, because the merged delta contains their rows.
+ * Selects what to copy. Small deltas that were merged into a larger delta are skipped, because the larger delta contains their rows.
  * @throws EtcdOpsError STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimeline[] {
@@ -41,8 +41,8 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
     case 'all':
       return timelines;
     case 'newest': {
-      // The caller has already checked whether an older state is acceptable. An object that turns out to be damaged during the copy is
-      // skipped and reported.
+      // `allowOlder` is always set here, because the caller has already checked whether an older state is acceptable. If an object of this
+      // chain turns out to be damaged, the copy skips and reports it.
       const { full } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
       return chainOf(timelines, full.key);
     }
@@ -53,7 +53,10 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
   }
 }
 
-/** The objects of a timeline that a copy includes. */
+/**
+ * Returns the full snapshots, deltas and lease objects to copy from a timeline. It omits small deltas that were merged into a usable larger
+ * delta.
+ */
 export function withoutSuperseded(whole: TimelineInventory, inventory: Inventory): CopiedTimeline {
   const { timeline, fulls } = whole;
   const unusable = unusableObjects(inventory);
@@ -83,8 +86,8 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
 }
 
 /**
- * Selects the backups since a point in time, starting at the newest full snapshot before it. Of the timelines that ended before that time,
- * only the last one is needed, because it has the state at that time.
+ * Selects the backups that are needed to restore any point in time since `timeMs`, starting at the newest full snapshot before that time.
+ * If several timelines ended before that time, only the last of them is needed, because it has the state at `timeMs`.
  */
 function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);

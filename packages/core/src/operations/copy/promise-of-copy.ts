@@ -7,8 +7,8 @@ import type { CopyPlan, CopySides } from './copy-plan.ts';
 
 /**
  * Returns the restorable range to record in the target after a copy, or undefined if no new record is needed. Backups that the source's
- * retention policy deleted, or that the copy skipped, do not count as a gap in the target. Backups that either store had lost still do.
- * This function has no side effects.
+ * retention policy deleted, or that the copy skipped, do not count as a gap in the target. Backups that either store has lost do count as a
+ * gap. This function has no side effects.
  */
 export function promiseOfCopy({ source, target }: CopySides, { timelines }: CopyPlan): PromiseRecord | undefined {
   const after = { ...target.inventory, timelines: mergeTimelines(timelines, target.inventory.timelines) };

@@ -9,9 +9,9 @@ import type { CopySides } from './copy-plan.ts';
 const FIELDS_OF_INIT = ['hostSecrets', 'hostsNotify', 'filesRecipients'];
 
 /**
- * Replaces the target's `cluster.json` if the source has a newer one, because a host that is set up from the copy reads the public
- * encryption keys from that file. The bytes are copied unchanged, so that the shared secrets in it still authenticate. Nothing is replaced
- * if either record is unreadable.
+ * Replaces the target's `cluster.json` if the source has a newer one. The file must be current, because a host that is set up from the copy
+ * reads the public encryption keys from that file. The bytes are copied unchanged, so that the shared secrets in it still pass their
+ * authentication check. Nothing is replaced if either record is unreadable.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function renewClusterRecord(
@@ -23,13 +23,15 @@ export async function renewClusterRecord(
   if (!sides.source.objects.has(key) || !sides.target.objects.has(key)) return;
   const [ours, theirs] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
   if (ours === undefined || theirs === undefined || ours.body.equals(theirs.body)) return;
-  // Backups may also be copied back into the primary store, where a running daemon has a more current record.
+  // Do not overwrite a newer record. The target may be the primary store, if backups are being copied back, and a running daemon keeps the
+  // record there up to date.
   const isOutdated =
     ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
   if (!isOutdated && !losesSecrets(theirs.record, ours.record)) {
     await target.put(key, ours.body, signal && { signal });
   } else if (losesSecrets(ours.record, theirs.record)) {
-    // The target's record was created again from scratch. Copying back restores the fields that only `init` writes.
+    // The target's record was recreated from scratch, and has lost the fields that only `init` writes. Restore those fields from the
+    // source.
     const ofInit = Object.entries(ours.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
     await target.put(
       key,

@@ -2,7 +2,8 @@
 // source (pin-releases.ts).
 //
 // Each complete copy writes the same receipt, a record with a sequence number, first to the source and then to the off-site copy. If the
-// source's receipt is older than the off-site copy's, the source is a clone, a reverted disk or a recovery drill, and the copy is refused.
+// source's receipt is older than the off-site copy's, the copy is refused, because the source must be a cloned store, a disk that was
+// reverted, or the store of a recovery drill.
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -21,7 +22,7 @@ export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 
 type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
 
 /**
- * Brings an off-site copy up to date. A partial copy writes no receipt.
+ * Brings an off-site copy up to date. A receipt (the record of a finished copy) is written only if the whole repository was copied.
  * @throws EtcdOpsError as `copyRepository` and `requireOwnReplica`.
  */
 export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
@@ -41,7 +42,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   const { sent, received } = await requireOwnReplica(options);
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
-      // The pins for diverged histories (disputes.ts) have fixed IDs, so a removed pin may have been created again.
+      // Check that the pin is still absent from the source. The pins for diverged histories (disputes.ts) have fixed IDs, so a removed pin
+      // may have been created again.
       if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
       await source.delete([noteKey]);
     });
@@ -56,8 +58,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
 }
 
 /**
- * Reads the receipts of both stores. The off-site copy's receipt is written last and read first, so that it never appears newer because of
- * a running copy.
+ * Reads the receipts of both stores. A copy writes the source's receipt first, so this function reads the off-site copy's receipt first. A
+ * concurrent copy then cannot make the off-site copy appear newer than the source.
  */
 export async function readReceipts({
   source,
@@ -86,7 +88,8 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   const receipts = await readReceipts(options);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
   const { host, startedAt, isPromoted } = receipts.received!;
-  // Even a damaged receipt shows that this store was copied to the destination before, from any of its hosts.
+  // The source's receipt is unreadable or missing. If its object exists, even damaged, some host has copied this store to this destination
+  // before, so the copy is allowed.
   const sentKey = receiptKey(options.cluster, options.destination);
   if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
   const [place, key] = [options.target.description, receiptKey(options.cluster)];
@@ -108,7 +111,10 @@ async function holdsPin(store: ObjectStore, key: string): Promise<boolean> {
   return found !== undefined && found.bytes !== ENDED_RECORD.length;
 }
 
-/** Runs a change and ignores a refusal, because a store that forbids overwriting and deleting can still receive backups. */
+/**
+ * Runs a write or deletion, and ignores the error if the store refuses it. A store that forbids overwriting and deleting can still receive
+ * backups.
+ */
 async function ifPermitted(change: () => Promise<void>): Promise<void> {
   try {
     await change();

@@ -1,6 +1,6 @@
 // Decides whether two repositories contain the same history, so that one may be copied into the other. Equal cluster IDs are not enough,
-// because all clusters with the same settings have the same ID. Equal timeline records are enough, but a new or emptied store gets its own
-// record. In that case, the backups themselves are compared.
+// because all clusters with the same settings have the same ID. Equal timeline records are enough, but the records can also differ for the
+// same history, because a new or emptied store gets a new record. If the records differ, the backups themselves are compared.
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -20,7 +20,7 @@ export interface HistoryOptions {
   source: ObjectStore;
   target: ObjectStore;
   cluster: string;
-  /** Loads the keys. It is called only if rows have to be compared. */
+  /** Loads the decryption keys. It is called only if the rows of the backups have to be compared. */
   identities?: () => Promise<Identities | undefined>;
   signal?: AbortSignal | undefined;
 }
@@ -35,7 +35,7 @@ export async function requireSameHistory({ source, target }: CopySides, options:
   for (const theirs of target.inventory.timelines) {
     const ours = source.inventory.timelines.find(({ timeline }) => timeline === theirs.timeline);
     const key = timelineRecordKey(options.cluster, theirs.timeline);
-    // An imported timeline has no record, and neither has a timeline whose copy was interrupted.
+    // Skip a timeline that has no record in one of the stores. That is normal for an imported timeline, and after an interrupted copy.
     if (ours === undefined || !target.objects.has(key)) continue;
     if (ours.record !== undefined && isDeepStrictEqual(ours.record, theirs.record)) continue;
     const mismatch = await findMismatch(ours, theirs, options);
@@ -44,9 +44,9 @@ export async function requireSameHistory({ source, target }: CopySides, options:
 }
 
 /**
- * Returns whether a timeline record that appeared in the target during the copy belongs to the same history. A daemon writes such a record
- * just after it was moved to the target store. `sides` must be the listings from before the copy, because the copied backups would always
- * match.
+ * Returns whether a timeline record that appeared in the target during the copy belongs to the same history. Such a record appears if a
+ * daemon has just been switched to the target store. `sides` must be the listings from before the copy, because the copied backups would
+ * always match.
  */
 export async function isLateRecordOfSameHistory(
   key: string,
@@ -91,9 +91,9 @@ function sharesBackup(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Returns whether the same capture (`capturedBy`) took full snapshots in both stores. A capture starts a new timeline whenever the history
- * diverges, regardless of what its store contains. If the revisions go backwards, a fleet has removed the cluster and reused its name for
- * another one.
+ * Returns whether one continuous capture of changes, identified by `capturedBy`, produced full snapshots in both stores. The snapshots then
+ * share a history, because a capture starts a new timeline whenever the history diverges, whichever store it writes to. The exception is a
+ * revision that goes backwards: a fleet has then removed the cluster and reused its name for another cluster.
  */
 function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const captures = new Set(ours.fulls.flatMap(({ manifest }) => manifest.capturedBy ?? []));
@@ -105,8 +105,8 @@ function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Compares the rows of both timelines up to the end of the shorter one. Even after a compaction, both still have the rows of all keys that
- * have not changed since.
+ * Compares the rows of both timelines up to the end of the shorter one. This also works after a compaction, which keeps the newest row of
+ * every existing key.
  */
 async function compareRows(
   ours: TimelineInventory,

@@ -10,7 +10,10 @@ import { decodeRaftRequest } from '../replay/raft-request.ts';
 
 export interface RowDifference {
   revision: Revision;
-  /** True if etcd cannot have written the database's row, which proves the database damaged. If false, the replay may be wrong instead. */
+  /**
+   * True if etcd cannot have written the row that the database contains, so the database is certainly damaged. If false, either the
+   * database or the replay of the raft log may be wrong.
+   */
   isDamage: boolean;
 }
 
@@ -40,8 +43,8 @@ export async function findRowDifference(
     }
     if (!hasMore || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
     if (!replayed.value.equals(stored.value)) {
-      // A row's version and create revision follow from the key's earlier rows. Those are known to be equal, unless a compaction removed
-      // them.
+      // The database is certainly damaged if only the row's version or create revision differs. Both follow from the key's earlier rows,
+      // which were already found equal. That reasoning fails if a compaction has removed the earlier rows.
       return differenceAt(stored.key, compactRevision < 1 && isSamePut(stored.value, replayed.value));
     }
     if (yielder.due(stored.value.length)) await yielder.turn();
@@ -50,8 +53,8 @@ export async function findRowDifference(
 }
 
 /**
- * Compares the lease IDs and the auth state of a database and a replay that end at the same raft entry. TTLs are not compared, because etcd
- * rounds a small TTL up to a minimum that depends on a setting which no file records.
+ * Compares the lease IDs and the auth state of a database with those from a replay of the raft log. Both must end at the same raft entry.
+ * TTLs are not compared, because etcd rounds a small TTL up to a minimum that depends on a setting which no file records.
  */
 export function findOtherDifference(paths: { database: string; replay: string }): 'leases' | 'users' | undefined {
   const [left, right] = [paths.database, paths.replay].map((path) => {
@@ -59,7 +62,8 @@ export function findOtherDifference(paths: { database: string; replay: string })
     const { authEnabled, authRevision, term } = readStoreInfo(file);
     return { term, leases: [...readLeases(file).keys()].join(), users: `${authEnabled} ${authRevision || 1n}` };
   });
-  // etcd 3.4 (which stores no term) advances its applied index only when keys are written, so these changes may have been applied twice.
+  // Skip the comparison for etcd 3.4, which is recognised by the missing term. It advances its applied index only when keys are written, so
+  // it may have applied changes to leases and users twice.
   if (left!.term === undefined) return undefined;
   return (['leases', 'users'] as const).find((part) => left![part] !== right![part]);
 }

@@ -23,7 +23,10 @@ export interface StoredHistory {
 
 export interface ContinueOptions {
   stored: StoredHistory;
-  /** The raft index of the newest full snapshot. Deltas do not record users or roles, so the backups have them only as of this index. */
+  /**
+   * The raft index of the newest full snapshot. Deltas do not record users or roles, so the backups contain the users and roles only as
+   * they were at this index.
+   */
   fullIndex: number;
   /** The path to which the resulting database is written. */
   path: string;
@@ -41,11 +44,11 @@ type RowDigests = Map<Revision, string[]>;
 
 const OVERLAP_REVISIONS_MAX = 1_000;
 /**
- * The minimum number of revisions that must match. A client may repeat one or two writes after a gap, and that must not be mistaken for an
- * overlap.
+ * The minimum number of revisions that must be equal in the backups and the raft log. With fewer, a client that repeats one or two writes
+ * after a gap could make the log appear to overlap the backups.
  */
 const OVERLAP_REVISIONS_MIN = 3;
-/** Maximum number of anchors that are tried for one run of log entries. Each attempt costs a restore. */
+/** Maximum number of anchors that are tried for one contiguous sequence of log entries. Each attempt costs a restore. */
 const ANCHORS_MAX = 3;
 /** The TTL assumed for a lease whose grant is unknown, as in a restore. */
 const UNKNOWN_TTL_SECONDS = 60;
@@ -96,8 +99,8 @@ async function continueAt(
 }
 
 /**
- * Finds the revisions that can be matched to a log entry by a unique put. Returns the oldest ones, because they leave the most revisions to
- * compare.
+ * Finds the revisions that can be matched to a log entry by a unique put. Returns the oldest of them, because every later revision can then
+ * be used to confirm the match.
  */
 async function findAnchors(
   run: readonly LogEntry[],

@@ -2,10 +2,13 @@ import { readFileSync, statSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
 
-/** Exit code of a probe when another process holds the lock. */
+/** The exit code with which a lock test reports that another process holds the lock. */
 const CONFLICT = 75;
 const PROBE_TIMEOUT_MS = 30_000;
-/** Commands that test a lock, because Node cannot call flock(2). macOS has no flock(1), so Perl is used there; 6 is LOCK_EX | LOCK_NB. */
+/**
+ * External commands that test a lock, because Node cannot call flock(2). macOS has no flock(1), so Perl is used there. In the Perl code, 6
+ * means LOCK_EX | LOCK_NB.
+ */
 const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'true'],
   perl: (path) => [
@@ -109,7 +112,7 @@ function kernelLocks(lockList: string): Map<string, { pid: number | undefined }>
   return locks;
 }
 
-/** Device and inode in the format of the kernel's list: major and minor number of the device (glibc's encoding) and inode. */
+/** Returns a file's ID as `/proc/locks` shows it: the major and minor device numbers (decoded as glibc does), and the inode number. */
 function fileId(path: string): string | undefined {
   try {
     const { dev, ino } = statSync(path, { bigint: true });

@@ -16,7 +16,7 @@ import { salvageWal } from '../../formats/datadir/salvage-wal.ts';
 import { listWalSegments, segmentsFrom, type WalSegment } from '../../formats/datadir/wal-segments.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** Facts about a valid data directory. */
+/** Describes a valid data directory. */
 export interface DataDirFacts {
   memberId: bigint;
   clusterId: bigint;
@@ -28,16 +28,16 @@ export interface DataDirFacts {
   consistentIndex: bigint;
   /** The number of log entries that the database has not applied yet. Each of them may add a revision. */
   entriesAhead: number;
-  /** Changes of users and roles among those entries; 0 when the log was not applied. */
+  /** How many of the unapplied log entries change users or roles. It is 0 if the log was not replayed. */
   authChangesAhead: number;
   /** The raft term at the end of the log. It may come from a snapshot that the leader sent. */
   lastTerm: number;
   members: number;
-  /** The member has applied its own removal from the cluster. */
+  /** True if the member was removed from the cluster, and has applied that removal. */
   isRemoved?: boolean;
   databaseBytes: number;
   walBytes: number;
-  /** Digest of the rows of the requested revision; null when the file has none of them. */
+  /** The digest of the rows of the revision in `digestOf`, or null if the database has no row of that revision. */
   digest: string | null | undefined;
 }
 
@@ -63,7 +63,7 @@ export interface InspectOptions {
   etcdVersion?: string | undefined;
   /** Also read every page of the database, and compare its newest rows with the log; default: true. */
   checkPages?: boolean;
-  /** Apply the log to compute `startRevision`, which may read all rows; default: as `checkPages`. */
+  /** Whether to replay the raft log to compute `startRevision`, which may read all rows. The default is the value of `checkPages`. */
   applyLog?: boolean;
   /** Compute the digest of this revision's rows, to compare it with a backup's. */
   digestOf?: Revision | undefined;
@@ -166,8 +166,9 @@ async function inspectMember(
 /**
  * Returns where etcd starts to read the log: at the newest snapshot that the log records as committed, or otherwise at the beginning.
  *
- * Up to etcd 3.6, that snapshot must also exist as a `.snap` file. 3.7 needs only the record and a database that has reached it, and 3.8
- * writes no `.snap` files. Source: etcd server/etcdserver/bootstrap.go, recoverSnapshot, of release-3.6 and release-3.7.
+ * Up to etcd 3.6, that snapshot must also exist as a `.snap` file. etcd 3.7 needs only the snapshot's record in the log and a database that
+ * has reached the snapshot's index, and 3.8 writes no `.snap` files. Source: etcd server/etcdserver/bootstrap.go, recoverSnapshot, of
+ * release-3.6 and release-3.7.
  */
 function startOf(
   wal: WalSummary,
@@ -209,8 +210,8 @@ async function compareWithLog(
 }
 
 /**
- * Replays the WAL, or returns undefined if this version of etcd-ops cannot. That does not count as damage, because etcd may be able to
- * replay it.
+ * Replays the WAL, or returns undefined if this version of etcd-ops cannot replay it. Such a WAL does not count as damaged, because etcd
+ * itself may be able to replay it.
  */
 async function replayIfPossible(
   file: BoltFile,
@@ -241,7 +242,9 @@ function checkLog(wal: WalSummary, start: { index: number }, segments: readonly 
   return lastIndex;
 }
 
-/** A database received from the leader is stored as `<index>.snap.db` until the raft snapshot is applied. */
+/**
+ * Returns the path of a database that was received from the leader. etcd stores it as `<index>.snap.db` until the raft snapshot is applied.
+ */
 function snapDatabase(snapDir: string, index: number): string {
   return join(snapDir, `${index.toString(16).padStart(16, '0')}.snap.db`);
 }

@@ -50,7 +50,7 @@ function isMountPoint(error: unknown): boolean {
   );
 }
 
-/** Avoids a name clash between two moves in the same second. */
+/** Returns a path that does not exist yet, so that two directories that are moved in the same second get different names. */
 function freeName(path: string): string {
   for (let number = 0; ; number++) {
     const candidate = number === 0 ? path : join(dirname(path), `${basename(path)}-${number}`);

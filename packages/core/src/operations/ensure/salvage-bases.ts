@@ -20,8 +20,8 @@ export interface Base {
 }
 
 /**
- * Matches the names of database files. etcd writes a database from the leader as `<index>.snap.db`, and defragments into `db.tmp`, before
- * it renames the file to `db`.
+ * Matches the names of database files. Besides `db`, etcd uses two temporary names: `<index>.snap.db` for a database received from the
+ * leader, and `db.tmp` during a defragmentation.
  */
 const DATABASE_NAME = /^(?:db|[0-9a-f]{16}\.snap\.db|db\.tmp.*)$/;
 const INDEX_IN_NAME = /^(?:[0-9a-f]{16}-)?([0-9a-f]{16})\.snap(?:\.db|\.broken)?$/;
@@ -38,8 +38,8 @@ export function readSnapDir(snapDir: string): { databases: string[]; lastIndex: 
 
 /**
  * Checks a database, and finds the log entries that continue it. `log.runs` are the contiguous sequences of intact entries. If the database
- * is a backup, the log must also contain the entry that wrote its last revision, because a restored cluster may keep its ID while its raft
- * index starts again.
+ * is a backup, the log must also contain the entry that wrote the backup's last revision. A matching cluster ID and raft index are not
+ * enough, because a restored cluster may keep its ID while its raft index starts again.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED.
  */
 export async function openBase(
@@ -51,7 +51,8 @@ export async function openBase(
   const info = readStoreInfo(file);
   const [index, term] = [Number(info.consistentIndex), Number(info.term ?? 0) || undefined];
   const refuse = (rule: string): Error => new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${rule}` });
-  // etcd creates an empty database whenever the file is missing, even in a cluster that was not empty at its start.
+  // Refuse a database that has applied nothing. etcd creates an empty database whenever the file is missing, and replaying the log on it
+  // would be wrong for a cluster that did not start empty.
   if (index === 0) throw refuse('it has not applied any raft entry');
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const own = run.find((entry) => entry.index === index);
@@ -59,7 +60,8 @@ export async function openBase(
   if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`its last entry, ${index}, is not in the log`);
   await checkPagesAndRows(file, signal);
   readLeases(file);
-  // A former leader's entries stay in the log until the next leader overwrites them, and the damage may have destroyed the newer entries.
+  // Ignore log entries from another term than the database expects. A former leader's entries stay in the log until the next leader
+  // overwrites them, and the damage may have destroyed the entries that overwrote them.
   const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
@@ -83,7 +85,8 @@ export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogE
 export async function copyPreviousCommit(source: string, target: string, signal?: AbortSignal): Promise<boolean> {
   await cloneOrCopy(source, target, signal);
   await using file = await open(target, 'r+');
-  // The file size is not checked here, because in a truncated file only the newer state may extend past the end.
+  // Do not check the meta pages against the file size. In a truncated file, the newer commit may extend past the end while the older commit
+  // is still complete.
   const [first, second] = readMetaPages(file.fd, Infinity, source).pages;
   if (first === undefined || second === undefined) return false;
   await file.write(Buffer.alloc(first.pageSize), 0, first.pageSize, second.txid > first.txid ? first.pageSize : 0);

@@ -12,8 +12,8 @@
  *
  * Guarantees:
  * - The directory is only read, and no log entry after a gap is applied. `missing-writes.ts` lists the writes that were not applied.
- * - A database has no checksums, and a replay of the log may be wrong, so 1 and 2 are compared if both exist (`compare-replay.ts`). The
- *   replay is preferred only if a row of the database is certainly damaged. Every difference is reported.
+ * - A database has no checksums, and a replay of the log may be wrong, so the states from bases 1 and 2 are compared if both exist
+ *   (`compare-replay.ts`). The replay is preferred only if a row of the database is certainly damaged. Every difference is reported.
  * - The caller compares the state with the backups before using it.
  */
 import { statSync } from 'node:fs';
@@ -44,7 +44,7 @@ export interface SalvageOptions {
    * enough.
    */
   fulls?: ((clusterId: bigint | undefined) => AsyncIterable<{ key: string; path: string }>) | undefined;
-  /** Returns the backups including their deltas. It is used if the log does not reach back to any full snapshot. */
+  /** Returns the backups including their deltas. They are used if the oldest entries of the log are newer than every full snapshot. */
   stored?: ((clusterId: bigint | undefined) => StoredHistory | undefined) | undefined;
   /** Skips the databases in the directory, because another check has shown that they are wrong. */
   isDatabaseDistrusted?: boolean | undefined;
@@ -82,8 +82,8 @@ export interface Salvage {
   problems: string[];
   missing: MissingWrites;
   /**
-   * True if the backups have later revisions than the recovered state, but could not be matched to the log. They may then contain the
-   * missing writes.
+   * True if the backups have later revisions than the recovered state, but could not be matched to the log. The backups may then contain
+   * the missing writes.
    */
   mayBeStored?: boolean;
   disagreement?: Disagreement | undefined;
@@ -142,7 +142,8 @@ async function chooseOwnState(
     log.runs[0]!,
     options.signal,
   );
-  // If the database has more revisions than the replay, an operator has copied it into the directory manually.
+  // The replay may replace the database only if it is certain and has at least as many revisions. A database with more revisions was copied
+  // into the directory by an operator.
   const mayReplace = countDoubts(replay.doubts) === 0 && replay.info.revision >= database.info.revision;
   const trusted = mayReplace && difference?.isDamage !== false ? 'log' : 'database';
   const state = trusted === 'log' ? replay : database;
@@ -192,7 +193,7 @@ class BaseSearch {
     }
   }
 
-  /** Returns the state built from the first full snapshot from which the log can be applied beyond `reachedIndex`. */
+  /** Tries the full snapshots in turn, and returns the first state that gets further in the raft log than `reachedIndex`. */
   async tryFulls(reachedIndex: number): Promise<SalvagedState | undefined> {
     const { fulls, signal } = this.#options;
     if (fulls === undefined || reachedIndex >= (this.#log.runs.at(-1)?.at(-1)?.index ?? 0)) return undefined;
@@ -208,7 +209,7 @@ class BaseSearch {
     return undefined;
   }
 
-  /** Returns the state built from the deltas, if the log can be applied to them beyond `reachedIndex`. */
+  /** Returns the state built from the deltas and the raft log, if that state gets further in the log than `reachedIndex`. */
   async tryDeltas(stored: StoredHistory, reachedIndex: number): Promise<SalvagedState | undefined> {
     const { scratchDir, signal } = this.#options;
     const runs = this.#log.runs.filter((run) => run.at(-1)!.index > reachedIndex);

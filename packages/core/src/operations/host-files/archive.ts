@@ -23,7 +23,8 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
   const archive = pack();
   const packed = buffer(archive as AsyncIterable<Buffer>);
   for (const { path, type, mode, uid, gid, mtime, content, target } of files) {
-    // The numbers go into PAX records, because the header fields cannot hold the large IDs of user namespaces or fractions of a second.
+    // The numeric attributes go into PAX records, because the tar header cannot hold the large user IDs of user namespaces, or times with
+    // fractions of a second.
     const pax = {
       uid: String(uid),
       gid: String(gid),
@@ -103,7 +104,7 @@ function fileOf(header: Headers, content: Buffer): HostFile {
 
 /**
  * Checks that the entries are safe to extract: no name may point outside the directory, and no entry may be inside a link or a file. The
- * encryption keys are public, so anyone who can write to the store could have created the archive.
+ * archive is not trusted: the keys that encrypt it are public, so anyone who can write to the store could have created it.
  */
 function assertTree(files: readonly HostFile[]): void {
   const types = new Map<string, HostFile['type']>();

@@ -11,7 +11,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 const TIMELINE = /\/t(\d{8})\//;
 /**
  * The interval between listings that search for a new timeline. Such a listing is expensive, because it also returns a whole page of
- * recorded hashes. It is needed only for a timeline whose record is missing.
+ * recorded hashes. It is needed only to find a new timeline that has no timeline record.
  */
 const SEARCH_PERIOD_MS = 3_600_000;
 

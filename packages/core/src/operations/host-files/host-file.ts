@@ -33,8 +33,8 @@ export function shownPath(path: Uint8Array): string {
 
 export interface FileProblem {
   /**
-   * `rights`: permission denied. `kind`: a socket, pipe or device. `size`: a size limit is exceeded. `changing`: the file changed during
-   * every attempt to read it.
+   * Why the file was refused. `rights` means that permission was denied, and `kind` that it is a socket, pipe or device. `size` means that
+   * a size limit is exceeded, and `changing` that the file changed during every attempt to read it.
    */
   problem: 'missing' | 'rights' | 'kind' | 'size' | 'changing' | 'unreadable';
   /** Completes the sentence: `/etc/x cannot be backed up: ...`. */

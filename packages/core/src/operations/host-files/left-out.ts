@@ -1,7 +1,10 @@
 import { lstat } from 'node:fs/promises';
 import { basename, matchesGlob } from 'node:path';
 
-/** `kubeadm upgrade` leaves a copy of the data directory in /etc/kubernetes/tmp under this name and a date (phases/upgrade/staticpods.go). */
+/**
+ * The name prefix of the copy of etcd's data directory that `kubeadm upgrade` leaves in /etc/kubernetes/tmp. A date follows the prefix.
+ * Source: kubeadm phases/upgrade/staticpods.go.
+ */
 const KUBEADM_COPY = 'kubeadm-backup-etcd-';
 
 /**
@@ -17,8 +20,8 @@ export async function isEtcdData(path: Buffer): Promise<boolean> {
 }
 
 /**
- * Returns whether a path matches an exclude pattern. A pattern that begins with a slash is compared with the whole path, any other with its
- * end: `*.log`, `tmp`, `pki/old-*`.
+ * Returns whether a path matches an exclude pattern. A pattern that begins with a slash is compared with the whole path. Any other pattern,
+ * such as `*.log`, `tmp` or `pki/old-*`, is compared with the end of the path.
  */
 export function isExcluded(path: string, patterns: readonly string[]): boolean {
   const names = path.split('/');

@@ -12,7 +12,10 @@ import {
   type HostFile,
 } from './host-file.ts';
 
-/** Maximum attempts to read a consistent set. Files that are renewed together, such as a certificate and its key, soon stop changing. */
+/**
+ * The maximum number of attempts to read all files without any of them changing. A few are enough, because files that are renewed together,
+ * such as a certificate and its key, soon stop changing.
+ */
 const ATTEMPTS_MAX = 5;
 const PAUSE_MS = 200;
 /**
@@ -92,8 +95,8 @@ class Reader {
   }
 
   /**
-   * Returns whether a timestamp is too recent to be trusted. A timestamp in the future dates from before the clock was set back. Any change
-   * would replace it, so it can be trusted.
+   * Returns whether a file's timestamp is so recent that another change could get the same timestamp. A timestamp in the future does not
+   * count as recent: it dates from before the clock was set back, so any new change would get a different one.
    */
   #isRecent(stampMs: bigint): boolean {
     const aheadMs = Number(stampMs) - Date.now();
@@ -159,7 +162,7 @@ class Reader {
     await using file = await open(path, flags).catch((error: unknown) => {
       throw unreadable(path, error);
     });
-    // The extra byte detects a file that has grown.
+    // Read one byte more than the expected size, to detect a file that has grown.
     const content = Buffer.alloc(Number(stats.size) + 1);
     let length = 0;
     for (;;) {

@@ -47,8 +47,8 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
 }
 
 /**
- * Finishes an interrupted `carryHostFiles`. If the newest full snapshot was derived from an older one and its deltas, this copies any
- * missing host files from the older snapshot. Returns whether anything was copied.
+ * Finishes an interrupted `carryHostFiles`. The newest full snapshot may have been built from an older snapshot and its deltas. In that
+ * case, this function copies any missing host files from the older snapshot. Returns whether anything was copied.
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
   const newest = newestFullOf({ timelines });
@@ -64,8 +64,8 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
 }
 
 /**
- * Works like `chooseHostFiles`, but first finds the time at which a revision was reached, because host files can also change between two
- * full snapshots.
+ * Works like `chooseHostFiles`, but first converts a target revision to a time. The time is needed because host files can also change
+ * between two full snapshots.
  * @throws EtcdOpsError NO_BACKUP, HOST_FILES_MISSING, STORE_...
  */
 export async function findHostFiles(
@@ -87,7 +87,7 @@ export async function findHostFiles(
 }
 
 /**
- * Selects the newest files of a host that were backed up no later than the target.
+ * Selects the newest files of a host that were backed up no later than the requested point in time.
  * @throws EtcdOpsError NO_BACKUP; HOST_FILES_MISSING, which lists the hosts that do have files.
  */
 export function chooseHostFiles(

@@ -68,8 +68,8 @@ export async function writeHostFiles(
       for (const file of missing.filter(({ type }) => type === 'file')) await tree.writeFile(file, overwrite);
       for (const file of missing.filter(({ type }) => type === 'symlink')) await tree.writeLink(file, overwrite);
     } finally {
-      // The modes and times of directories are set last, because a directory may be read-only, and writing into it changes its time. This
-      // also runs after a failure, because a repeated call does not change existing directories.
+      // Set the modes and times of directories last, because a directory may be read-only, and writing into it changes its time. Do this
+      // after a failure too, because a repeated call leaves existing directories as they are.
       for (const { folder, path } of made.toReversed()) await tree.finish(path, folder);
     }
     return { written: missing.length, unchanged: files.length - folders.length - missing.length };
@@ -125,7 +125,7 @@ class Tree {
     const stats = await lstat(place).catch(orMissing);
     if (stats === undefined) return 'none';
     if (stats.isDirectory()) return 'folder';
-    // On this host, the directory may be a symbolic link. `#parent` checks the link when a path inside it is used.
+    // A symbolic link is accepted where the archive has a directory. `#parent` checks the link's target when a path inside it is used.
     if (type === 'directory' && stats.isSymbolicLink()) return 'folder';
     const isSame =
       (type === 'file' &&

@@ -12,7 +12,7 @@ export interface InspectedMember {
   state: DataDirState;
   store?: InspectedStore;
   wal?: InspectedWal;
-  /** The newest usable snapshot. */
+  /** The newest usable raft snapshot (`.snap` file). */
   snapshot?: InspectedRaftSnapshot;
   damages: EtcdOpsError[];
 }
@@ -29,7 +29,7 @@ export interface InspectMemberOptions extends InspectStoreOptions {
 export async function inspectMember(options: InspectMemberOptions): Promise<InspectedMember> {
   const { signal, onProgress } = options;
   const dataDir = resolve(options.dataDir);
-  // Do not check pages here: every page is read once below.
+  // Skip the page check here, because the code below reads every page anyway.
   const state = await inspectDataDir({ dataDir, walDir: options.walDir, checkPages: false, applyLog: true, signal });
   const inspected: InspectedMember = { state, damages: [] };
   if (state.kind !== 'healthy' && state.kind !== 'broken') return inspected;

@@ -9,19 +9,19 @@ import { scanWal, type WalSummary } from '../../formats/datadir/scan-wal.ts';
 import type { WalSegment } from '../../formats/datadir/wal-segments.ts';
 import { v2KeysOf, v2WriteOf, type V2Keys } from './v2-store.ts';
 
-/** A disk writes a sector completely or not at all. */
+/** The size of a disk sector. A disk writes a sector either completely or not at all. */
 const SECTOR_BYTES = 512;
 
 export interface InspectedWal extends WalSummary {
-  /** Entries read, including those that a later leader overwrote. */
+  /** The number of raft entries in the log, including those that a later leader overwrote. */
   entries: number;
-  /** Entries that change the membership. */
+  /** The number of raft entries that change the cluster membership. */
   configChanges: number;
-  /** Entries that write users' keys of the v2 store. */
+  /** The number of raft entries that write user keys through etcd's v2 API. */
   v2Writes: number;
 }
 
-/** Describes a single segment in the form that `listWalSegments` returns. */
+/** Parses the path of one WAL file into the `WalSegment` object that `listWalSegments` would return for it. */
 export function walSegmentOf(path: string): WalSegment {
   const match = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal/.exec(basename(path));
   const number = (hex: string | undefined): bigint => BigInt(`0x${hex ?? '0'}`);
@@ -29,8 +29,9 @@ export function walSegmentOf(path: string): WalSegment {
 }
 
 /**
- * Reads WAL segments as etcd does, and counts their entries. It is stricter than etcd in two ways. The log must reach its committed index.
- * A record length that no write can have produced counts as damage, whereas etcd would truncate the log there.
+ * Reads WAL segments as etcd does, and counts their entries. This function is stricter than etcd in two ways. First, the log must contain
+ * all entries up to its committed index. Second, an impossible record length is reported as damage, whereas etcd would truncate the log at
+ * that record.
  * @throws EtcdOpsError WAL_DAMAGED, CANCELLED.
  */
 export async function inspectWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<InspectedWal> {
@@ -43,7 +44,8 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
   const { hardState, lastIndex, torn } = summary;
   if (torn !== undefined) refuseDamagedLength(torn);
   const reached = Math.max(lastIndex ?? 0, ...summary.snapshots.map(({ index }) => index));
-  // A new segment repeats the hard state and has no entries yet.
+  // Check that the log contains all committed entries. The check is skipped if there are no entries at all, because a new segment contains
+  // only a copy of the raft hard state.
   if (hardState !== undefined && lastIndex !== undefined && hardState.commit > reached) {
     throw new EtcdOpsError('WAL_DAMAGED', {
       message: `${segments.at(-1)?.path}: the log marks entry ${hardState.commit} as committed, but ends at ${reached}`,
@@ -53,8 +55,11 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
 }
 
 /**
- * Throws if what looks like a torn last write is a corrupt length field. The field lies within one sector, so a crash leaves it either
- * correct or zero. A correct length cannot point past the end of a file that still ends in preallocated zeros.
+ * Throws if the last record of a log only appears to be incomplete because its length field is corrupt.
+ *
+ * A crash cannot corrupt that field: it lies within one disk sector, so it is written either completely or not at all. etcd preallocates
+ * WAL files with zeros. If the file still ends in zeros, the record fitted into it, so a length that points past the end of the file must
+ * be corrupt.
  */
 function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['torn']>): void {
   using source = fileSource(path);
@@ -76,7 +81,7 @@ export interface InspectedRaftSnapshot extends RaftSnapshot {
  * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED.
  */
 export function inspectRaftSnapshot(path: string): InspectedRaftSnapshot {
-  // `readRaftSnapshot` verifies the CRC first, and limits the size.
+  // Call `readRaftSnapshot` first, because it verifies the CRC and rejects a file that is too large.
   const snapshot = readRaftSnapshot(path);
   try {
     const body = new ProtoMessage(readFileSync(path), [1, 2]).bytes(2);

@@ -13,13 +13,13 @@ import { readStoreInfo, ROW_BUCKET, type StoreInfo } from '../../formats/mvcc/st
 
 export interface InspectedStore {
   info: StoreInfo;
-  /** Size without the trailing hash. */
+  /** The size of the database, without the SHA-256 at the end of a snapshot file. */
   databaseBytes: number;
   pageSize: number;
   pages: BoltCheckReport;
   /**
-   * `right`: the SHA-256 that `etcdctl snapshot save` appends matches. `absent`: the hash is missing or was not checked, so only the
-   * structure was verified.
+   * The result of checking the SHA-256 that `etcdctl snapshot save` appends. `right` means that it matches. `absent` means that it is
+   * missing or was not checked, so only the structure was verified.
    */
   trailingHash: 'right' | 'absent';
   rows: RowCounts;
@@ -37,7 +37,7 @@ export interface RowCounts {
 }
 
 export interface StoredMember {
-  /** Lower-case hex. */
+  /** The member ID in lower-case hex. */
   id: string;
   name: string;
   peerUrls: string[];
@@ -85,7 +85,7 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
   } catch (error) {
     throw namingFile(path, error);
   } finally {
-    // Report a wrong hash rather than the structural error that it caused.
+    // Wait for the hash check first. If the hash is wrong, that error is reported instead, because it explains the structural error.
     await hashing?.settle();
   }
 }

@@ -8,7 +8,10 @@ import { HEADER_MAGIC } from '../../formats/delta/delta-format.ts';
 import { LEASE_OBJECT_MAGIC } from '../../formats/lease-object/lease-object.ts';
 import { packingOfFile } from '../layouts/packed-snapshot.ts';
 
-/** `database`: bbolt, with or without the hash that `snapshot save` appends. `document`: JSON of a repository, such as a manifest. */
+/**
+ * The type of a file. `database` is a bbolt file, with or without the hash that `snapshot save` appends. `document` is a JSON file from a
+ * repository, such as a manifest.
+ */
 export type FileKind = 'database' | 'delta' | 'leases' | 'wal' | 'raft-snapshot' | 'document';
 
 export interface RecognisedFile {
@@ -22,7 +25,10 @@ export interface RecognisedFile {
   bytes: number;
 }
 
-/** A log begins with a CRC record: its length in 8 bytes, then field 1 (type) = 4 and field 2 (the CRC). */
+/**
+ * The bytes that identify a WAL file. It begins with a CRC record, whose 8-byte length is followed by these bytes: field 1 (the type) with
+ * the value 4, and the tag of field 2 (the CRC).
+ */
 const WAL_START = Buffer.from('080410', 'hex');
 const NAMES: readonly (readonly [RegExp, FileKind])[] = [
   [/\.delta$/, 'delta'],
@@ -58,7 +64,7 @@ export function recogniseFile(path: string): RecognisedFile {
   if (packing === 'zip' || packing === 'tar') {
     return { kind: 'database', codec: 'none', archive: packing, bytes: facts.size };
   }
-  // zlib's first bytes are too common to identify a file.
+  // Use the file name to recognise zlib, because its first bytes are too common to identify a file.
   const codec = packing ?? codecOfName(path) ?? 'none';
   const kind = codec === 'none' ? (kindOfBytes(head) ?? kindOfName(path)) : 'database';
   if (kind !== undefined) return { kind, codec, bytes: facts.size };

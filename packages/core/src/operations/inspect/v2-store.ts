@@ -9,7 +9,7 @@ export interface V2Keys {
 }
 
 const EXAMPLES_MAX = 3;
-/** Path of the users' keys in the v2 store. Source: etcd server/etcdserver, StoreKeysPrefix. */
+/** The directory of the v2 store that contains the user keys. Source: etcd server/etcdserver, StoreKeysPrefix. */
 const USER_ROOT = '1';
 const WRITES = new Set(['PUT', 'POST', 'DELETE']);
 

@@ -37,8 +37,8 @@ export interface AdoptedDelta {
 }
 
 /**
- * Imports a delta of the Go etcd-ops or of gardener's etcd-backup-restore. The delta is verified against its own SHA-256, and then
- * converted row by row. The conversion is deterministic, so importing the same delta again changes nothing.
+ * Imports a delta of the earlier Go implementation of etcd-ops or of gardener's etcd-backup-restore. The delta is verified against its own
+ * SHA-256, and then converted row by row. The conversion is deterministic, so importing the same delta again changes nothing.
  * @throws DamagedObjectError naming the source delta; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptDelta(
@@ -52,7 +52,7 @@ export async function adoptDelta(
   try {
     const chunks = source.stream(object.key, signal === undefined ? {} : { signal });
     await blaming(object.key, async () => {
-      // The file stays compressed, because a few compressed megabytes could expand enough to fill the disk.
+      // Download the delta without decompressing it, because a few compressed megabytes could expand enough to fill the disk.
       await writeNewFile(chunks, path, signal);
       // Read the whole delta once to verify its hash, so that no part of a damaged delta is stored.
       for await (const _ of readDeltaJson(path, object.codec, signal));

@@ -65,7 +65,10 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
   return { inventory, target: nativeTarget(scope, wanted, adopter), foreignKeyOf, damaged };
 }
 
-/** Resolves `latest` to a revision by the object names, so that a damaged object never causes an older state to be restored silently. */
+/**
+ * Resolves `latest` to a fixed revision, using only the object names. If an object then turns out to be damaged, the restore cannot
+ * silently fall back to an older state.
+ */
 function resolveLatest(inventory: Inventory, scope: AdoptScope): AdoptScope {
   if (scope.kind !== 'latest') return scope;
   const { revision, timeline } = planRestore(inventory, scope, { allowOlder: true });
@@ -89,7 +92,7 @@ function withNewest(inventory: Inventory, damage: DamagedObjectError): DamagedOb
   }
 }
 
-/** Keys of the objects that a target needs, chosen by their names. */
+/** Returns the keys of the objects that the scope needs. They are chosen by their names, without reading them. */
 function keysFor(inventory: Inventory, scope: AdoptScope): Set<string> {
   switch (scope.kind) {
     case 'timeline': {
@@ -111,8 +114,8 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
 }
 
 /**
- * Selects the objects for a revision. If no delta contains it, the next full snapshot is chosen: names do not show how much history a
- * snapshot has, so it may still have the revision.
+ * Selects the objects for a revision. If no delta contains the revision, the next full snapshot is chosen. Its name does not show how much
+ * history it has, so it may still contain the revision.
  */
 function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
@@ -129,8 +132,8 @@ function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { 
 }
 
 /**
- * Selects the objects for a point in time. The time falls within one delta, and names do not show which revisions of that delta came before
- * it. So this selects the delta itself, and the objects for the state before it.
+ * Selects the objects for a point in time. The time falls within one delta, whose name does not show which of its revisions are earlier
+ * than that time. So this selects that delta, and the objects that restore the state just before the delta.
  */
 function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'time' }>): Set<string> {
   const keys = new Set<string>();
@@ -144,7 +147,7 @@ function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind
   for (const { timeline, fulls, deltas } of timelinesFor(inventory, target.timeline)) {
     const next = deltas.find(({ lastObservedMs }) => lastObservedMs > target.timeMs);
     if (next === undefined) continue;
-    // Excludes the full snapshots that would replace this delta, because its rows are needed.
+    // Exclude the full snapshots that a plan would use instead of this delta, because the delta's own rows are needed.
     const exclude = new Set(fulls.filter(({ revision }) => revision >= next.first).map(({ key }) => key));
     try {
       const after = planRestore(inventory, { kind: 'revision', revision: next.last, timeline }, { exclude });

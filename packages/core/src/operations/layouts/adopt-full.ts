@@ -22,7 +22,7 @@ import type { ForeignCodec } from './snapshot-name.ts';
 
 const NEVER = new AbortController().signal;
 
-/** A snapshot taken by another tool, under any name. */
+/** A full snapshot that another tool took. It may have any file name. */
 export interface ForeignFull {
   key: string;
   timeline: number;
@@ -131,8 +131,8 @@ async function storeFull(
   const { revision, compactRevision, lastRevisionDigest: digest, lastRevisionRows } = info;
   const facts = { cluster, timeline, revision, codec };
   const taken = { ...facts, createdAtMs, ...encryptionOfPacking(packing) };
-  // The other tools' names have a resolution of one second. Two snapshots with the same revision and second get different milliseconds
-  // here, so that neither overwrites the other.
+  // The names from other tools record only whole seconds, so two snapshots can have the same revision and time. Add milliseconds until the
+  // key is unused, so that neither snapshot overwrites the other.
   while ((await store.stat(manifestKey(fullKey(taken)))) !== undefined) taken.createdAtMs++;
   const key = fullKey(taken);
   const manifest: FullManifest = {

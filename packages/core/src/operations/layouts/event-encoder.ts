@@ -1,8 +1,8 @@
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 
 /**
- * Encodes an event as Go's encoding/json does for the Go etcd-ops and gardener: fields in the order of their structs, zero values omitted,
- * bytes in padded base64, 64-bit numbers unquoted. A deletion has only key and mod_revision.
+ * Encodes an event in the JSON that the Go etcd-ops and gardener write with Go's encoding/json. Fields are in struct order, zero values are
+ * omitted, bytes are padded base64, and 64-bit numbers are unquoted. A deletion has only `key` and `mod_revision`.
  */
 export function encodeEvent(row: {
   main: number;

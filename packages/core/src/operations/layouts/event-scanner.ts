@@ -9,14 +9,14 @@ import { JsonCursor, NEED_MORE } from './json-cursor.ts';
 const EVENT_BYTES_MAX = 256 * 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
 const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];
-/** etcd mvccpb: Event.EventType. */
+/** The value of DELETE in etcd's mvccpb.Event.EventType. */
 const DELETE = 1n;
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
 
 /** One change of a key, as recorded in the deltas of the Go etcd-ops and of gardener. */
 export interface KeyEvent {
   isDelete: boolean;
-  /** A deletion has only key and modRevision. */
+  /** The changed key. For a deletion, only `key` and `modRevision` are set. */
   kv: KeyValue;
   /** The time at which the other tool's watch received the event, by that tool's clock, or undefined if it was not recorded. */
   observedMs: number | undefined;
@@ -33,7 +33,10 @@ export class EventScanner {
   #pendingBytes = 0;
   /** Offset of `#pending` in the whole delta. */
   #base = 0;
-  /** The number of bytes to wait for before parsing again. Without it, a large event would be parsed again for each of its chunks. */
+  /**
+   * The number of bytes to wait for before parsing again. Without this threshold, a large event would be parsed again for each of its
+   * chunks.
+   */
   #wanted = 1;
   #state: 'begin' | 'first' | 'next' | 'end' = 'begin';
 

@@ -9,7 +9,10 @@ import type { KeyEvent } from './event-scanner.ts';
 
 /** Size of the batches in which rows go to the encoder. */
 const BLOCK_BYTES = 256 * 1024;
-/** The resolution of the recorded times. It is limited because each time takes two numbers in the delta. */
+/**
+ * The resolution with which the times of revisions are recorded. A finer resolution would enlarge the delta, because each recorded time
+ * takes two numbers.
+ */
 const TIME_STEP_MS = 100;
 
 export interface EventsToDeltasOptions {

@@ -32,7 +32,7 @@ export interface ExportLink {
   full: FullEntry;
   /** False when the other tool already has the full snapshot. */
   writesFull: boolean;
-  /** Last revision that the following deltas reach; the full snapshot's own revision if there are none. */
+  /** The last revision in the deltas after this full snapshot, or the snapshot's own revision if there are no deltas. */
   to: number;
   /** Last revision that the other tool already has. */
   reached: number;
@@ -207,7 +207,7 @@ function requireSameHistory(
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }
 
-/** Looks up when a revision was observed, as the first known time of that revision or of a later one. */
+/** Looks up when a revision was captured. If the revision has no recorded time, the time of the next revision that has one is used. */
 class Times {
   readonly #times: readonly ObservedTime[];
   readonly #otherwiseMs: number;
@@ -249,8 +249,8 @@ class DeltaWriter {
   }
 
   /**
-   * Returns the last revision that was written before this delta. Rows up to that revision are skipped. A revision may continue in the next
-   * block of the same delta.
+   * Returns the last revision that was exported before the source delta `entry` began. The caller skips the rows up to that revision. The
+   * value stays the same for all blocks of `entry`, because one revision may span several blocks.
    */
   clip(entry: DeltaEntry): number {
     if (entry !== this.#entry) this.#clip = this.last;

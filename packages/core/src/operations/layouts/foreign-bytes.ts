@@ -30,7 +30,7 @@ export async function* decompressed(source: Bytes, codec: ForeignCodec | 'zstd')
   if (codec === 'none') return yield* source;
   if (codec === 'lzw') return yield* lzwDecompress(source);
   const stream = decompressStream(codec, { plainBytesMax: PLAIN_BYTES_MAX });
-  // The pipeline passes an error on to the reader of its last stream.
+  // The callback can ignore errors, because `pipeline` also passes them to the code that reads its last stream.
   yield* pipeline(Readable.from(source, { highWaterMark: 1 }), stream, () => undefined);
 }
 

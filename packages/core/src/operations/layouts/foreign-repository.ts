@@ -18,8 +18,8 @@ export interface ForeignRepository {
   /** The snapshots, oldest first. */
   objects: ForeignObject[];
   /**
-   * An inventory that is built from the object names alone, for planning restores. A full snapshot has the revision in its name. Its
-   * compact revision is unknown and is set to the same revision, so that no history is assumed which the file may not contain. The hashes,
+   * An inventory that is built from the object names alone, for planning restores. The revision of a full snapshot is taken from its name.
+   * Its compact revision is unknown, so it is set to that same revision, which makes plans assume that the file has no history. The hashes,
    * IDs and versions in the manifests are empty.
    */
   inventory: Inventory;
@@ -54,7 +54,10 @@ export async function readForeignRepository(
   return { layout, objects, inventory: inventoryOf(folder, objects, others) };
 }
 
-/** Returns false if the listing behind an inventory has already shown that no other tool has backups in the cluster's folder. */
+/**
+ * Returns whether the cluster's folder may contain backups of another tool. It returns false if the inventory's listing found no such
+ * files.
+ */
 export function mayHaveForeign({ cluster, foreign }: Inventory): boolean {
   const prefix = clusterPrefix(cluster);
   return prefix !== `${cluster}/` || foreign.some((key) => parseForeignKey(key.slice(prefix.length)) !== undefined);
@@ -114,7 +117,8 @@ function fullOf(cluster: string, object: ForeignObject): FullEntry {
   const { key, bytes, modifiedAtMs, timeline, last, createdSeconds, codec } = object;
   const createdAtMs = createdSeconds * 1000;
   const at = new Date(createdAtMs).toISOString();
-  // An empty etcd has revision 1, never 0. A name with revision 0 belongs to a snapshot that was taken before etcd's first response.
+  // Treat revision 0 as 1, because an empty etcd has revision 1. The other tools put 0 in the name of a snapshot that they took before
+  // etcd's first response.
   const revision = Math.max(last, 1);
   return {
     key,

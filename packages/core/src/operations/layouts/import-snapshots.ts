@@ -19,9 +19,9 @@ export interface ImportJob {
 }
 
 /**
- * Returns all snapshots of another tool's repository, with the full snapshots of each timeline before its deltas. An interrupted import
- * therefore leaves a manifest that identifies the backups as imported. The deltas of a timeline without a full snapshot are skipped,
- * because they cannot be restored.
+ * Returns all snapshots of another tool's repository, with the full snapshots of each timeline before its deltas. This order ensures that
+ * even an interrupted import has written a manifest, which marks the backups in the target as imported. The deltas of a timeline without a
+ * full snapshot are skipped, because they cannot be restored.
  */
 export function importItemsOf({ objects }: ForeignRepository): ImportItem[] {
   const fulls = objects.filter(({ kind }) => kind === 'full');
@@ -46,7 +46,7 @@ export interface ImportStep {
 export interface ImportReport {
   fulls: number;
   deltas: number;
-  /** Number of objects that were already there. */
+  /** The number of objects that an earlier import had already written. */
   there: number;
   rows: number;
   /** Damaged snapshots, not imported. */
@@ -77,9 +77,9 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
 
 /**
  * Maps each timeline of the source to a timeline of the target. The source's numbers are not stable, because its oldest snapshots may have
- * been deleted since the last import. So a timeline is recognised by a full snapshot that was imported before. An unknown timeline
- * continues the target's newest timeline if it begins at or above its end, as in a cluster that was not reset. Otherwise, it becomes a new
- * timeline.
+ * been deleted since the last import. So a timeline is recognised by a full snapshot that was imported before. An unrecognised source
+ * timeline continues the target's newest timeline if it begins at or above the target's last revision, because the cluster was then not
+ * reset. Otherwise, it becomes a new timeline.
  */
 function numberTimelines(
   items: readonly ImportItem[],

@@ -16,7 +16,7 @@ const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [0x7b, 0x7d, 0x5b
 export class JsonCursor {
   position: number;
   readonly bytes: Buffer;
-  /** Offset of `bytes` in the whole document, for messages. */
+  /** The offset of `bytes` in the whole document. It is used in error messages. */
   readonly #base: number;
 
   constructor(bytes: Buffer, position: number, base: number) {
@@ -74,7 +74,7 @@ export class JsonCursor {
     const text = this.text();
     const decoded = Buffer.from(text, 'base64');
     const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
-    // The decoder skips invalid characters: the result is then shorter than the text implies.
+    // Node's base64 decoder silently skips invalid characters. Detect them by checking that the result has the expected length.
     if (text.length % 4 !== 0 || decoded.length !== (text.length / 4) * 3 - padding) {
       throw this.damaged('a field is not base64');
     }

@@ -24,7 +24,7 @@ class LzwDecoder {
   #bits = 0;
   #bitCount = 0;
   #width = WIDTH_MIN;
-  /** Highest code in the table; the following code defines the next entry. */
+  /** The highest code in the table. The next entry that is defined gets the code after it. */
   #highest = END;
   #last: number | undefined;
   #ended = false;
@@ -33,7 +33,7 @@ class LzwDecoder {
     return this.#ended;
   }
 
-  /** Decompresses one chunk. It can expand to thousands of times its size, so the output is yielded in pieces. */
+  /** Decompresses one chunk. A chunk can expand to thousands of times its size, so the output is yielded in pieces. */
   *expand(chunk: Buffer): Generator<Buffer> {
     let output = Buffer.allocUnsafe(64 * 1024);
     let used = 0;

@@ -9,7 +9,10 @@ import { zipEntries } from './zip-entries.ts';
 export type Packing = 'zip' | 'tar' | 'gzip' | 'zstd';
 type Bytes = AsyncIterable<Buffer>;
 
-/** Sources: PKWARE's APPNOTE.TXT 4.3.7, the ustar header of POSIX, RFC 1952 and RFC 8878. */
+/**
+ * The magic bytes of the supported archive and compression formats. Sources: PKWARE's APPNOTE.TXT 4.3.7, the ustar header of POSIX, RFC
+ * 1952 and RFC 8878.
+ */
 const SIGNATURES: readonly { packing: Packing; offset: number; bytes: Buffer }[] = [
   { packing: 'zip', offset: 0, bytes: Buffer.from('504b0304', 'hex') },
   { packing: 'gzip', offset: 0, bytes: Buffer.from('1f8b08', 'hex') },
@@ -110,7 +113,7 @@ async function* onlyDatabase(
 
 interface Peeked {
   head: Buffer;
-  /** All bytes, with those of `head`. */
+  /** All bytes of the stream, including those in `head`. */
   bytes: Bytes;
 }
 

@@ -1,23 +1,27 @@
 import assert from 'node:assert/strict';
 
 /**
- * Repository layouts of other backup tools. `seed` is that of the Go etcd-ops, with one folder per day, such as `Backup-20240202/`.
- * `gardener` is that of gardener's etcd-backup-restore, with the flat folder `v2/`. Its older `v1/` is read but never written.
+ * The repository layouts of other backup tools. The earlier Go implementation of etcd-ops uses the layout `seed`, with one folder per day,
+ * such as `Backup-20240202/`. Gardener's etcd-backup-restore uses the layout `gardener`, with the flat folder `v2/`. Gardener's older
+ * folder `v1/` is read but never written.
  */
 export const FOREIGN_LAYOUTS = ['seed', 'gardener'] as const;
 export type ForeignLayout = (typeof FOREIGN_LAYOUTS)[number];
 
-/** Compression of a foreign object. Only gardener uses `lzw` (least significant bit first, 8 bits), and we only read it. */
+/**
+ * The compression formats in the backups of other tools. Only gardener uses `lzw` (least significant bit first, 8 bits), which etcd-ops
+ * reads but never writes.
+ */
 export const FOREIGN_CODECS = ['none', 'gzip', 'zlib', 'lzw'] as const;
 export type ForeignCodec = (typeof FOREIGN_CODECS)[number];
 
 const SUFFIX_OF: Record<ForeignCodec, string> = { none: '', gzip: '.gz', zlib: '.zlib', lzw: '.Z' };
 const FINAL_SUFFIX = '.final';
 
-/** The fields in the name of a foreign snapshot: `Full-00000000-00000012-1706877127.gz`. */
+/** The fields in the name of another tool's snapshot, such as `Full-00000000-00000012-1706877127.gz`. */
 export interface SnapshotName {
   kind: 'full' | 'delta';
-  /** Always 0 for a full snapshot; for a delta, the revision after the previous snapshot. */
+  /** The first revision. It is always 0 for a full snapshot. For a delta, it is the revision after the previous snapshot. */
   first: number;
   /**
    * The last revision. For a full snapshot, it was read from etcd before the snapshot was requested, so the file may contain a few later
@@ -26,11 +30,11 @@ export interface SnapshotName {
   last: number;
   createdSeconds: number;
   codec: ForeignCodec;
-  /** The last snapshot before a cluster hibernates. */
+  /** True if this is the last snapshot that gardener took before it hibernated the cluster. */
   isFinal: boolean;
 }
 
-/** Path of a foreign snapshot in the folder of its cluster. */
+/** The parsed path of another tool's snapshot, relative to the folder of its cluster. */
 export interface ForeignKey extends SnapshotName {
   layout: ForeignLayout;
   version: 'seed' | 'v1' | 'v2';
@@ -68,7 +72,8 @@ export function parseForeignKey(path: string): ForeignKey | undefined {
   const name = file === undefined ? undefined : parseSnapshotName(file);
   if (name === undefined) return undefined;
   if (seed !== undefined) {
-    // Names of the Go etcd-ops have at most one suffix, and it supports neither lzw nor final snapshots.
+    // The Go etcd-ops supports neither lzw nor final snapshots, and its names have at most one suffix. Any other name is not one of its
+    // snapshots.
     return name.isFinal || name.codec === 'lzw' ? undefined : { ...name, layout: 'seed', version: 'seed' };
   }
   return { ...name, layout: 'gardener', version: (v1 ?? v2) as 'v1' | 'v2' };

@@ -36,7 +36,8 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
         continue;
       }
       overhead -= size;
-      // The generator serialises concurrent reads. The caller must not be able to close it, because that would close the whole archive.
+      // Wrap the entry in a generator, which runs concurrent reads one after another. The caller gets only its `next` method, because
+      // closing the generator would close the whole archive.
       const chunks = (async function* () {
         yield* entry as Bytes;
       })();

@@ -15,7 +15,9 @@ export async function* zipEntries(path: string): AsyncGenerator<{ name: string; 
   await using file = await open(path);
   const { size } = await file.stat();
   class Reader extends yauzl.RandomAccessReader {
-    /** Each stream opens the file separately, because destroying a stream closes its file descriptor even if that is shared. */
+    /**
+     * Opens the file again for each stream. Streams cannot share a file descriptor, because destroying one stream would close it for all.
+     */
     override _readStreamForRange(start: number, end: number): ReadStream {
       return createReadStream(path, { start, end: end - 1 });
     }

@@ -55,8 +55,8 @@ export interface MergedDelta {
 }
 
 /**
- * The number of buffers per write: four blocks, each with its header and padding. Writes are batched, because passing one to another thread
- * costs as much as hashing a block.
+ * The number of buffers per write: four blocks, each with its header and padding. Writes are batched, because passing a write to another
+ * thread costs as much as hashing a block.
  */
 const PARTS_PER_WRITE = 12;
 
@@ -111,15 +111,15 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const aborting = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
   else await store.putStream(key, await encryptMerged(path, merged, recipients), aborting);
-  // Verify the object as the store returns it, not as it was sent, because garbage collection relies on it when it deletes the inputs.
+  // Read the merged delta back from the store and verify that copy, because garbage collection relies on it when it deletes the inputs.
   const stored = (await entryOf(store, { ...name, key }))!;
   try {
     const known = { spoolDir, writtenSha256: facts.sha256 };
     await checkDeltaObject({ store, entry: stored, ...known, identities: options.identities, claims: [], signal });
   } catch (thrown) {
     const error = firstFailure(thrown);
-    // Delete a damaged result, because it would replace its inputs. If an object lock prevents that, the damage is still the error to
-    // report.
+    // Delete a damaged merged delta, because it would otherwise be used instead of its inputs. If an object lock prevents the deletion,
+    // ignore that error and report the damage.
     if (error instanceof DamagedObjectError) await store.delete([key]).catch(() => undefined);
     throw error;
   }

@@ -15,7 +15,7 @@ export interface MergePolicy {
    * The time to wait after a window has ended before it is merged. An uploader that was offline may still upload deltas for that window.
    */
   settleMs: number;
-  /** A window with more stored bytes than this is not merged, and the deltas of its smaller windows are kept. */
+  /** A window with more stored bytes than this is not merged, so the deltas that were merged for the shorter windows inside it remain. */
   bytesMax: number;
 }
 
@@ -29,8 +29,8 @@ export interface MergeJob {
   /** The deltas to merge, in order. They may overlap. */
   inputs: DeltaEntry[];
   /**
-   * The overlapping deltas whose shared revisions must be equal, because the result replaces all of them. The field is absent if there are
-   * none.
+   * The pairs of deltas that overlap. Their shared revisions must be equal, because the merged delta replaces them all. The field is absent
+   * if no deltas overlap.
    */
   overlaps?: Overlap[];
   /** The lease objects whose records are merged in: those with a revision from `first` up to, but excluding, `last`. */
@@ -41,21 +41,21 @@ export interface MergeJob {
 
 /** Objects and windows that recently failed to merge. */
 export interface MergeDoubts {
-  /** Deltas to ignore, as if they did not exist: the deltas on both sides of the gap are merged separately. */
+  /** The keys of deltas to ignore. An ignored delta leaves a gap, and the deltas before and after that gap are merged separately. */
   keys: ReadonlySet<string>;
   /** Windows to skip, by `windowName`; the smaller windows inside them are still merged. */
   windows: ReadonlySet<string>;
 }
 
-/** Names the window within its cluster. */
+/** Returns a name that identifies a merge window within its cluster. */
 export function windowName({ timeline, first, last }: Pick<MergeJob, 'timeline' | 'first' | 'last'>): string {
   return `${timeline}/${first}-${last}`;
 }
 
 /**
- * Chooses the deltas to merge, without side effects. It needs no record of earlier merges, because a window that one object covers is done.
- * A merge produces the same name and bytes whichever objects it reads, so any number of processes may merge concurrently. The largest
- * windows come first, so that old unmerged deltas are read only once.
+ * Chooses the deltas to merge, without side effects. It needs no record of earlier merges, because a time window that consists of a single
+ * delta needs no further merge. A merge produces the same name and bytes whichever objects it reads, so any number of processes may merge
+ * concurrently. The largest windows come first, so that old unmerged deltas are read only once.
  */
 export function planMerges(
   inventory: Inventory,

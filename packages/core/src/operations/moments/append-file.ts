@@ -17,7 +17,7 @@ export class AppendFile implements Disposable {
   #used = 0;
   #descriptor: number | undefined;
 
-  /** The file must not exist. */
+  /** Creates the file, which must not exist yet. */
   constructor(path: string) {
     this.path = path;
     this.#room = SpaceGuard.around(path);

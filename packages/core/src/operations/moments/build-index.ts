@@ -34,7 +34,8 @@ export interface BuildIndexOptions {
 /** The maximum number of rows, because row numbers have 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
 /**
- * The number of rows whose keys are looked up in one batch. It is small enough for their slots, records and keys to stay in the CPU cache.
+ * The number of rows whose keys are looked up in one batch. It is small enough for the hash table entries of all these keys to stay in the
+ * CPU cache.
  */
 const PREFETCHED_ROWS = 128;
 /** The number of keys to write before yielding to the event loop. */
@@ -53,7 +54,7 @@ export async function buildIndex(
 ): Promise<void> {
   using output = new AppendFile(path);
   output.append(Buffer.alloc(HEADER_BYTES));
-  // Typical databases have a key for every one to four pages.
+  // The number of pages is used as the expected number of keys, because a typical database has one key for every one to four pages.
   const keys = new UserKeys(file.meta.highWaterMark, file.fileBytes);
   const rows = new RowsByKey(output, keys);
   const yielder = new Yielder({ signal: options.signal });

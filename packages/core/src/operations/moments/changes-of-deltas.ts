@@ -19,14 +19,14 @@ export interface ChangesOfDeltasOptions extends DeltaSpan {
 }
 
 /**
- * The upper limit for the initial size of the key table, which assumes that each revision changes a different key. The table grows if
- * needed.
+ * The upper limit for the initial size of the key table. Up to this limit, the table is sized as if each revision changed a different key.
+ * It grows later if needed.
  */
 const KEYS_EXPECTED_MAX = 500_000;
-/** State of a key at `from`, derived from its first row after it. */
+/** Whether a key existed at the revision `from`. This is derived from the key's first row after that revision. */
 const ABSENT = 1;
 const PRESENT = 2;
-/** Field 2 of a KeyValue, a varint. */
+/** The protobuf tag of `create_revision` in a KeyValue (field 2, a varint). */
 const CREATE_REVISION_TAG = 0x10;
 
 /**

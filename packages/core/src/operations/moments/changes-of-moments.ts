@@ -6,8 +6,8 @@ import { sideBySide } from './side-by-side.ts';
 export interface ChangesOfMomentsOptions {
   range?: KeyRange | undefined;
   /**
-   * True if both states belong to the same history, so that equal mod revisions mean equal values. Otherwise the values are compared, and
-   * writing the same value again does not count as a change.
+   * True if both states belong to the same history, so that equal mod revisions mean equal values. If false, the values themselves are
+   * compared, and writing the same value again does not count as a change.
    */
   isOneHistory: boolean;
 }

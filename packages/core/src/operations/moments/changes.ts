@@ -8,6 +8,9 @@ export interface KeyChange {
   revision: Revision | undefined;
   /** Size of the stored KeyValue afterwards; 0 for a deletion. */
   storedBytes: number;
-  /** Set if the change exists only in this timeline, which ended before the timeline of the later state began. */
+  /**
+   * Set if the change exists only in an earlier timeline, which ended when the cluster was restored. The value is the number of that
+   * timeline.
+   */
   timeline?: number | undefined;
 }

@@ -80,7 +80,7 @@ async function compareByDeltas(options: CompareStatesOptions): Promise<Compariso
     });
     return changes && { before: sideOf(before), after: sideOf(after), changes };
   } catch (error) {
-    // Fall back to restoring both states, which may be possible without the damaged delta.
+    // A delta is damaged. Returning undefined makes the caller restore both states instead, which may be possible without that delta.
     if (error instanceof DamagedObjectError) return undefined;
     throw error;
   }

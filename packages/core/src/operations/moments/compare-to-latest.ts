@@ -42,8 +42,8 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
 }
 
 /**
- * Plans the same revision in the timeline that originally wrote it. A bare revision resolves to the newest timeline that has it, but that
- * timeline may only have inherited it through a restore.
+ * Plans the same revision in the timeline that originally wrote it. A revision that is specified without a timeline resolves to the newest
+ * timeline that has it, but that timeline may only have inherited the revision through a restore.
  */
 function planInOriginalTimeline(inventory: Inventory, plan: RestorePlan): RestorePlan {
   const { revision } = plan;

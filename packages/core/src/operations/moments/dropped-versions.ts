@@ -9,8 +9,8 @@ import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
 /**
- * Callers request keys in order, so each read also prefetches the following keys. These constants limit their number and the size of their
- * values.
+ * Limits on the number of keys to prefetch, and on the size of their values. Callers request keys in order, so reading the versions of one
+ * key also prefetches those of the following keys.
  */
 const KEYS_MAX = 1024;
 const VALUE_BYTES_MAX = 2 * 1024 * 1024;

@@ -19,7 +19,10 @@ export class GrownMoment implements StoredMoment {
   readonly #later: LaterRows;
   readonly #span: GrownSpan;
 
-  /** @param base The cached restore, at the revision of `facts`, or at its newest revision if that is lower. */
+  /**
+   * `base` is a view of the cached restore. It must be at the revision in `facts`, or at its own newest revision if that is lower.
+   * @param base The cached restore, at the revision of `facts`, or at its newest revision if that is lower.
+   */
   constructor(base: StoredMoment, later: LaterRows, { span, facts }: { span: GrownSpan; facts: MomentFacts }) {
     this.#base = base;
     this.#later = later;

@@ -38,7 +38,7 @@ export function planHistory(
   return steps;
 }
 
-/** Returns the full snapshot with the most history among those above the revision `reached`. */
+/** Among the full snapshots with a revision above `reached`, returns the one whose history goes back furthest. */
 function nextFull(fulls: readonly FullEntry[], reached: Revision): FullEntry | undefined {
   const further = fulls.filter(({ revision }) => revision > reached);
   return further.toSorted((left, right) => lowestRevision(left) - lowestRevision(right))[0];

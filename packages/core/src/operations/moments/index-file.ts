@@ -18,7 +18,10 @@ import {
   type IndexedRow,
 } from './index-format.ts';
 
-/** The file is read and cached in windows of this size. They are small because the rows of one key are scattered over the file. */
+/**
+ * The file is read and cached in blocks (windows) of this size. The blocks are small because the rows of one key are scattered over the
+ * file.
+ */
 const WINDOW_BYTES = 8 * 1024;
 /** Windows overlap by this much, so that a record that begins at the end of a window fits into it completely. */
 const OVERLAP_BYTES = 64;
@@ -30,7 +33,7 @@ interface Window {
   wasUsed: boolean;
 }
 
-/** A key of the index, with its bytes copied. */
+/** A key that was read from the index. Its bytes are a copy, so they stay valid after further reads. */
 export interface IndexedKey {
   key: Buffer;
   /** Number of rows of the key, including tombstones, and their size. */
@@ -124,7 +127,7 @@ export class IndexFile implements Disposable {
     };
   }
 
-  /** The previous row of the same key. */
+  /** Returns the previous row of the same key. */
   before({ number }: IndexedRow): IndexedRow | undefined {
     const own = HEADER_BYTES + (number - 1) * ROW_BYTES;
     const previous = this.#window(own).view.getUint32((own % WINDOW_BYTES) + 20, true);

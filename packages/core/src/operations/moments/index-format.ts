@@ -1,8 +1,9 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
 /**
- * The format of an index file, which maps each user key to its rows in a database file. The index exists only in a local cache. So another
- * version of etcd-ops may treat it as damaged, and numbers use the CPU's byte order. "f64" is an integer that is stored as a double.
+ * The format of an index file, which maps each user key to its rows in a database file. The index exists only in a local cache. The format
+ * therefore need not be portable: numbers use the CPU's byte order, and another version of etcd-ops may rebuild the file. "f64" is an
+ * integer that is stored as a double.
  *
  *     header   64 bytes: magic 8 | keys f64 | rows f64 | offset of the key records f64 | offset of the key bytes f64 | file bytes f64
  *     rows     in the order of the bucket `key`, ROW_BYTES each:
@@ -20,7 +21,7 @@ export const ROW_BYTES = 24;
 export const KEY_BYTES = 48;
 export const KEY_WORDS = KEY_BYTES / 4;
 
-/** Offsets in a key record, in doubles and in 32-bit words. */
+/** The offsets of the fields in a key record. They count doubles for the f64 fields, and 32-bit words for the other fields. */
 export const KEY_ROW_BYTES = 1;
 export const KEY_MAIN = 2;
 export const KEY_LENGTH = 6;

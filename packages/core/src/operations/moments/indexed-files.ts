@@ -36,7 +36,7 @@ export function openIndexed(
   try {
     return indexedFiles(file, IndexFile.open(indexPath));
   } catch {
-    // An unreadable index is rebuilt.
+    // The index is unreadable. Treat it as missing, so that the caller rebuilds it.
     file.close();
     return undefined;
   }

@@ -56,7 +56,7 @@ export interface KeyHistoryOptions {
   range: KeyRange;
   /** Filters the keys in the range. It receives each key's bytes as latin1 text. */
   isSelected?: KeySelection['isSelected'];
-  /** Only revisions after this one, up to `to`. */
+  /** Limits the history to the revisions above `after`, up to and including `to`. */
   after?: Revision | undefined;
   to?: Revision | undefined;
   scratchDir?: string | undefined;
@@ -105,7 +105,7 @@ export async function* keyHistory(
   }
 }
 
-/** Yields the history of the keys in a range as `keyHistory` does, but from a database file. */
+/** Works like `keyHistory`, but reads the changes from a database file instead of a repository. */
 export async function* historyOfFile(
   path: string,
   options: KeyHistoryOptions,
@@ -122,7 +122,7 @@ async function* historyOfFull(
 ): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const { entry } = step;
   const reachedMs = reachedMsOf(entry);
-  // The time belongs to the last revision only; all others were reached earlier.
+  // `reachedMs` is the time of the file's last revision. For all earlier revisions, it is only an upper bound.
   const timeOf = (revision: Revision): TimeOfRevision => ({ reachedMs, isTimeClose: revision === entry.revision });
   yield* matching(rows, step, options, timeOf);
 }
@@ -144,8 +144,8 @@ interface TimeOfRevision {
 }
 
 /**
- * Returns the first recorded time at or after a revision. Times increase with revisions, so it is the earliest time at which the revision
- * certainly existed.
+ * Returns the recorded time of a revision, or else that of the next revision that has one. This is the earliest time at which the revision
+ * is certain to have existed.
  */
 function timeIn(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
   const reachedMs = times[firstIndex(times.length, (index) => times[index]!.revision >= wanted)]?.observedMs;

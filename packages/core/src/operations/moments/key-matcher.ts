@@ -2,7 +2,10 @@ import { compareBytes } from '../../base/compare-bytes.ts';
 import type { KeyRange } from './moment.ts';
 import type { KeySelection } from './selected-moment.ts';
 
-/** Returns a function that checks whether bytes within a larger buffer are a wanted key, without copying those outside of the range. */
+/**
+ * Returns a function that checks whether the key at a given position in a buffer is selected. Keys outside the selected range are rejected
+ * without being copied.
+ */
 export function keyMatcher(
   { from, to }: KeyRange,
   isSelected?: KeySelection['isSelected'],

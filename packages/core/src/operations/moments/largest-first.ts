@@ -18,7 +18,7 @@ export class LargestFirst<Item> {
     this.count++;
     if (this.#sizeOf(item) <= this.#least) return;
     this.#items.push(item);
-    // Sorting from time to time costs little more than a heap, and is simpler.
+    // Sort and truncate the list whenever it has grown enough. That costs little more than maintaining a heap, and is simpler.
     if (this.#items.length >= this.#limit * 2 + 100) this.#cut();
   }
 

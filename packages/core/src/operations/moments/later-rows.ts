@@ -6,12 +6,18 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import type { KeyRange, KeyVersion } from './moment.ts';
 import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
 
-/** Memory limit for the rows. Above it, the caller restores the revision from scratch instead of overlaying a cached restore. */
+/**
+ * The memory limit for the rows. If they need more, the caller restores the revision from scratch instead of combining the rows with a
+ * cached restore.
+ */
 const ROW_BYTES_MAX = 48 * 1024 * 1024;
 /** Memory overhead of the objects for each row. */
 const ROW_OVERHEAD_BYTES = 300;
 
-/** The offset of the sub-revision's lower half in a row key, after the main revision and a separator. The upper half is never used. */
+/**
+ * The offset of the lower 32 bits of the sub-revision in a row key, after the main revision and a separator. The upper 32 bits are always
+ * zero.
+ */
 const SUB_OFFSET = 13;
 
 export interface LaterRow extends KeyVersion {
@@ -26,7 +32,10 @@ export interface LaterKey {
   rows: LaterRow[];
 }
 
-/** The rows of the deltas that follow a cached restore, held in memory by key. `GrownMoment` overlays the restore with them. */
+/**
+ * The rows of the deltas that follow a cached restore, held in memory by key. `GrownMoment` combines them with the cached restore to show a
+ * newer revision.
+ */
 export class LaterRows {
   /** TTL that each lease was granted with, in seconds. */
   readonly leaseTtls = new Map<bigint, number>();
@@ -48,7 +57,7 @@ export class LaterRows {
       },
       rest: async (delta) => {
         for (const { id, source, grantedTtlSeconds } of await delta.leases()) {
-          // Only these records carry a TTL: it was queried from etcd (`ttl`) or read from etcd's files (`file`).
+          // A lease record has a TTL only if the TTL was queried from etcd (`ttl`) or read from etcd's files (`file`).
           if (source === 'ttl' || source === 'file') later.leaseTtls.set(id, grantedTtlSeconds);
         }
       },
@@ -63,7 +72,7 @@ export class LaterRows {
     return this.#byName.get(latin1(key));
   }
 
-  /** The keys of a range, in its direction. */
+  /** Yields the keys of a range, in ascending or descending order as the range specifies. */
   *keys({ from, to, descending = false }: KeyRange): Generator<LaterKey, void, undefined> {
     this.#sorted ??= [...this.#byName.values()].toSorted((left, right) => left.key.compare(right.key));
     const sorted = this.#sorted;

@@ -40,7 +40,7 @@ export interface CachedFacts {
 }
 
 export interface CachedLower extends Pick<LowerFile, 'path' | 'bytes'> {
-  /** The result of `originOf` for the file when the entry was created. */
+  /** The version identifier (`originOf`) that the file had when the cache entry was created. */
   origin: string;
   /** The checksums from the full snapshot's manifest, or null if it has none. Earlier versions did not store this field. */
   plainCrc32?: RunChecksums | null;
@@ -77,7 +77,7 @@ export class MomentCache {
     return this.#touch(this.#entries().findLast(({ entry }) => fits(entry))?.entry);
   }
 
-  /** Returns the entry with the highest revision that `fits` accepts. */
+  /** Among the entries that `fits` accepts, returns the one with the highest revision. */
   newest(fits: (entry: CacheEntry) => boolean): CacheEntry | undefined {
     const found = this.#entries().flatMap(({ entry }) => (fits(entry) ? [entry] : []));
     return this.#touch(found.toSorted((left, right) => left.revision - right.revision).at(-1));
@@ -88,10 +88,13 @@ export class MomentCache {
     return await makeScratch(this.directory);
   }
 
-  /** Moves a finished directory into the cache, together with its facts. A directory that is too large stays where it is. */
+  /**
+   * Moves a finished directory into the cache, and stores `facts` as its description. A directory that exceeds the cache size is not moved.
+   */
   async keep(folder: string, facts: CachedFacts): Promise<void> {
     const { bytesMax } = this.#options;
-    // Some file systems report no allocated blocks until the data has been written to disk.
+    // Test for a disabled cache separately. The size comparison alone could pass, because some file systems report no allocated blocks
+    // until the data has been written to disk.
     if (bytesMax === 0 || allocatedBytes(folder) > bytesMax) return;
     await writeFile(join(folder, FACTS), JSON.stringify(facts), { mode: 0o600 });
     const name = createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 32);
@@ -105,8 +108,8 @@ export class MomentCache {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot move ${folder} to ${path}`, facts: { path }, cause });
     }
     await this.tidy(path);
-    // The cache stays after the command has exited, and then cannot free space on demand. So it leaves twice the reserved disk space free,
-    // for etcd and the daemon.
+    // Keep twice the reserved disk space free for etcd and the daemon. The extra margin is needed because the cache stays on disk after
+    // this command exits, when no process can shrink it on demand.
     await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 

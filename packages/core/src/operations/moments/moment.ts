@@ -15,7 +15,7 @@ export interface MomentKey {
   key: Buffer;
   /** The revision of its value. */
   modRevision: Revision;
-  /** Size of the stored KeyValue: key, value and some numbers; 0 when the source does not know it. */
+  /** The size of the stored KeyValue, including its key and metadata. It is 0 if the source does not provide the size. */
   storedBytes: number;
 }
 
@@ -44,7 +44,9 @@ export interface MomentFacts {
   cluster?: string;
   timeline?: number;
   revision: Revision;
-  /** Versions of keys below this revision may be missing; reads at any revision from here on are exact. At least 1. */
+  /**
+   * The compact revision, which is at least 1. Reads at this or any later revision are exact, but older versions of keys may be missing.
+   */
   compactRevision: Revision;
   /** Size of the database file. */
   databaseBytes?: number;
@@ -84,7 +86,10 @@ export interface StoredMoment extends Moment {
    * Calls `visit` with the space usage of each key. It creates no promise per key, which makes it three times as fast as an async iterator.
    */
   visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void>;
-  /** `own` overrides facts in the new view, so that requests that share one open state can each have their own warnings. */
+  /**
+   * Returns a view at another revision. `own` overrides fields of `facts` in the new view, so that several requests can share one open
+   * state but have different warnings.
+   */
   at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment;
 }
 

@@ -15,7 +15,7 @@ import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 export interface LineageOptions extends TraceOptions {
   /** The timeline to follow. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /** Restores before this time are ignored. */
+  /** Restores of the cluster that happened before this time are not traced back. */
   sinceMs?: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export async function openLineage(
 ): Promise<Lineage> {
   const wanted = lineageOf(given, options.timeline).timeline.timeline;
   let inventory = given;
-  // Oldest first, because a restore is compared with the whole history of its source.
+  // Process the oldest timeline first. Finding the origin of a restore requires the complete history of the earlier timelines.
   for (const { timeline } of given.timelines.filter((one) => one.timeline <= wanted)) {
     const own = inventory.timelines.find((one) => one.timeline === timeline)!;
     const found: Origin[] = [];
@@ -59,7 +59,7 @@ export async function openLineage(
   return lineageOf(inventory, wanted);
 }
 
-/** Returns the first full snapshots after the restores whose origin is not known exactly. */
+/** Finds the restores whose origin is not known exactly, and returns the first full snapshot after each of them. */
 function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
   const [first] = timeline.fulls;
   if (first === undefined || timeline.traced !== undefined) return [];
@@ -99,7 +99,8 @@ async function traceFull(
 }
 
 /**
- * Returns the revision that a lineage had at a time. If a later restore discarded that revision, this returns the restored revision.
+ * Returns the revision that the cluster had at a given time, across all timelines of its history (`Lineage`). If a later restore discarded
+ * that revision, this returns the restored revision.
  * @throws EtcdOpsError as `resolveTime`.
  */
 export async function revisionAtTime(

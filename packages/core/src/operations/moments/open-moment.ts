@@ -50,7 +50,7 @@ export interface OpenMomentOptions extends MomentSettings {
 /** A planned restore, with the function that executes it. */
 export interface PlannedMoment {
   plan: RestorePlan;
-  /** The store and the repository in it. This identifies the cache entries of the repository. */
+  /** A string that identifies the store and the repository. The cache entries of the repository are looked up by it. */
   origin: string;
   /** Returns whether a cache entry with the same origin, timeline and revision can be used instead of running the restore. */
   isCurrent(entry: CachedFacts): boolean;
@@ -91,7 +91,8 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   // The plan has resolved any time to a revision, which is used from here on.
   const settled: RestoreTarget = restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
   const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
-    // The plan uses deltas that failed a verification only if no other backup has the revision, and it then warns about them.
+    // Do not use deltas that failed a verification, unless the plan uses them too. The plan does so only if no other backup has the
+    // revision, and then includes a warning.
     const deltas =
       chooseDeltas(plan.deltas, from, revision) ?? chooseDeltas(deltasNotInDoubt(inventory, timeline), from, revision);
     const onBytes = (done: number, total: number): void => options.onProgress?.('rows', done, total);
@@ -207,7 +208,8 @@ async function restoreMoment(
   { signal, onProgress }: MomentSettings,
   isLayered: boolean,
 ): Promise<StoredMoment> {
-  // An open file stays readable after it is deleted. So a state that is not cached is deleted from the disk before its first key is read.
+  // A state that is not cached is deleted from the disk before its first key is read. That works because an open file stays readable after
+  // it is deleted.
   await using scratch = await cache.scratch();
   const dataDir = join(scratch.path, 'restored');
   const { plan, origin } = planned;
@@ -216,7 +218,8 @@ async function restoreMoment(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
     token: MEMBER,
-    // No etcd starts from this database, so no quota applies, and only the size of the cluster's file limits its history.
+    // No quota applies, because no etcd starts from this database. The amount of history is limited only by the size that the cluster's own
+    // database had.
     quotaBackendBytes: Infinity,
     isDurable: false,
     signal,
@@ -229,7 +232,8 @@ async function restoreMoment(
   await rename(join(dataDir, 'member', 'snap', 'db'), join(folder, DATABASE_NAME));
   await rm(dataDir, { recursive: true });
   const { lower } = report;
-  // The restore has released its hold on the full snapshot. Record the file's state before reading it, so that a later change is detected.
+  // The restore has finished, so the full snapshot is not protected from garbage collection any more. Record the identity of its file
+  // before reading it, so that a later change is detected.
   const { key, manifest } = report.plan.full;
   const cachedLower = lower && { ...describeLower(lower), plainCrc32: manifest.plainCrc32 ?? null };
   const files = await makeIndexed(folder, { lower }, { scan, signal, onProgress });

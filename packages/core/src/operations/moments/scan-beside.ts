@@ -19,7 +19,7 @@ export interface ScanJob {
 interface Thread {
   worker: Worker;
   messages: AsyncIterable<[ScannedRows | null]>;
-  /** The full snapshot that the thread was started on. */
+  /** The full snapshot that the thread began to scan before the restore was finished. */
   full: LowerFile | undefined;
 }
 
@@ -61,8 +61,8 @@ export class ScanBeside implements AsyncDisposable {
           worker.postMessage(rows.words, [rows.words.buffer]);
         }
       } catch {
-        // An error loses its class between threads, so it is ignored here. The scan below throws it again, or succeeds if the file was only
-        // unlinked.
+        // Ignore the thread's error, because an error loses its class when it is passed between threads. The scan below continues on this
+        // thread and throws the same error again. It succeeds if the other thread failed only because the file had been unlinked.
       } finally {
         void worker.terminate();
       }

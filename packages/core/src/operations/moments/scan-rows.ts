@@ -24,7 +24,10 @@ const BATCH_WORDS = 64 * 1024;
 const PAGE_BYTES_MAX = 8 * 1024 * 1024;
 /** Extra space at the end of a batch, enough for one more row with a key of typical length. */
 const SPARE_WORDS = 256;
-/** The offset of the sub-revision's lower half in a row key, after the main revision and a separator. The upper half is never used. */
+/**
+ * The offset of the lower 32 bits of the sub-revision in a row key, after the main revision and a separator. The upper 32 bits are always
+ * zero.
+ */
 const SUB_OFFSET = 13;
 const WORD = 2 ** 32;
 
@@ -45,8 +48,8 @@ export function scannedMain(words: Int32Array, at: number): number {
 }
 
 /**
- * Reads the rows of a database in order, and packs them into batches for the key index. A scan can continue in a second file that has the
- * same rows followed by more.
+ * Reads the rows of a database in order, and packs them into batches for the key index. A scan can start in one file and continue in
+ * another, if the second file begins with the same rows.
  */
 export class RowScanner {
   /** The buffer of a finished batch, to be reused for the next one. */

@@ -27,8 +27,8 @@ async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof pare
     const { path, lower } = job;
     const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
     using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
-    // A small bucket stores its rows inline, without a page. They move to a page when more rows are appended, so they cannot be scanned
-    // early.
+    // Do not scan the full snapshot early if its bucket is stored inline, without a page of its own. The rows of such a small bucket move
+    // to a new page when the restore appends more rows.
     if (job === full && file.bucket(ROW_BUCKET)?.rootPage === 0) return;
     for (const rows of scanner.batches(file)) {
       port.postMessage(rows, [rows.words.buffer]);

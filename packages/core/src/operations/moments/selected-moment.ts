@@ -84,7 +84,7 @@ class SelectedMoment<Source extends Moment> implements Moment {
     return parts.length === 1 && isSelected === undefined ? read(parts[0]!) : filtered(parts, read, isSelected);
   }
 
-  /** The selected ranges within `range`, in its direction. */
+  /** Returns the parts of `range` that are selected, in ascending or descending order as `range` specifies. */
   protected parts({ from, to, descending = false }: KeyRange): KeyRange[] {
     const parts = this.selection.ranges
       .map((one) => ({ from: later(one.from, from), to: earlier(one.to, to), descending }))

@@ -11,7 +11,10 @@ const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
 const STEP_KEYS = 100_000;
 
-/** The keys at [start, end) of the order. Their first `shared` bytes are equal, if shorter keys are padded with zeros. */
+/**
+ * A group of keys, at the positions [start, end) of the array `order`. Their first `shared` bytes are equal, if shorter keys are padded
+ * with zeros.
+ */
 interface Group {
   start: number;
   end: number;
@@ -54,7 +57,8 @@ function* sortInSteps(keys: UserKeys): Generator<void, Uint32Array, void> {
   for (let index = 0; index < order.length; index++) order[index] = index;
   const sorted = new BigUint64Array(keys.count);
   const halves = new Uint32Array(sorted.buffer);
-  // The second word is read together with the first, because reading it later in sorted order would miss the CPU cache for each key.
+  // Read the next four bytes of each key together with the first four. Reading them later, in sorted order, would miss the CPU cache for
+  // every key.
   const secondWords = new Uint32Array(keys.count);
   // An explicit stack replaces recursion, because long keys could exceed the maximum call depth.
   const groups: Group[] = [{ start: 0, end: order.length, shared: 0 }];

@@ -17,13 +17,16 @@ import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEn
 /** The maximum number of timelines to search. A cluster that was restored from an even older timeline is treated as a different cluster. */
 const SOURCES_MAX = 3;
 /**
- * The numbers of revisions to search for a shared row in successive attempts, from the newest possible revision down. Usually the first row
- * matches.
+ * How many revisions each successive attempt searches for a row that the snapshot and the backups have in common. The search goes down from
+ * the newest possible revision, and usually the first row matches.
  */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
 const DIGESTS_MAX = 8;
-/** The maximum number of revisions by which a member that survived a failure is assumed to be ahead of the backups. */
+/**
+ * A cluster may be restored from a surviving member that has more revisions than the backups. This is the largest lead that is considered
+ * plausible.
+ */
 const UNSTORED_REVISIONS_MAX = 10_000;
 /** The revision of an etcd that was never written to. */
 const EMPTY_REVISION = 1;
@@ -37,7 +40,8 @@ export interface RestoredFile {
 }
 
 /**
- * Returns the revision to which a restore bumped the database, unless it was compacted again since. A bump writes a row without a value.
+ * Returns the revision to which a restore bumped the database. A bump is recognised by the row without a value that it writes. Returns
+ * undefined if there was no bump, or if the database was compacted again afterwards.
  */
 export function raisedTo(file: BoltFile): Revision | undefined {
   const { compactRevision } = readStoreRevisions(file);
@@ -76,9 +80,10 @@ export async function traceOrigin(
 }
 
 /**
- * Recognises a cluster that was restored from a surviving member which had overwritten every key after the last backup. The bump has
- * compacted all shared rows, but each key still has its create revision. Every create revision that the backups cover must match them. A
- * bump within a timeline always gets an origin, which decides whether the skipped revisions are a gap.
+ * Finds the origin of a cluster that was restored from a surviving member, if that member had overwritten every key since the last backup.
+ * No row can be compared then, because the revision bump has compacted all older rows. But each key still has its create revision, and each
+ * create revision within the range of the backups must match them. For a bump within a timeline, an origin is always returned, because the
+ * origin determines whether the skipped revisions are a gap.
  */
 async function traceOverwrittenKeys(
   store: ObjectStore,
@@ -101,8 +106,8 @@ async function traceOverwrittenKeys(
   for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
     if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
   }
-  // The member may also have recreated every key, which leaves nothing to compare. If that is plausible, its revisions are treated as a
-  // gap.
+  // If the member also deleted and recreated every key, nothing is left to compare. If that is plausible, assume a surviving member, whose
+  // extra revisions count as a gap.
   if (unmatched.size === 0) return isOwn && isNear && end > EMPTY_REVISION ? survivor : foreign;
   for await (const entry of keyHistory(store, chainTo(source, end), all)) {
     unmatched.delete(creationOf(entry));
@@ -111,19 +116,25 @@ async function traceOverwrittenKeys(
   return foreign;
 }
 
-/** Describes a bump that brought in data from elsewhere, such as another repository. The skipped revisions never existed in this cluster. */
+/**
+ * Returns the origin for a restore with a revision bump whose data came from elsewhere, such as another repository. The revisions that the
+ * bump skipped never existed in this cluster.
+ */
 function foreignBump(timeline: number, startsAt: Revision): Origin {
   return { timeline, revision: 0, startsAt };
 }
 
-/** Describes a bump within a timeline when the backups cannot be read. Rows beyond their end then count as a gap. */
+/**
+ * Returns the origin for a revision bump within a timeline whose backups cannot be read. Revisions of the snapshot that are newer than the
+ * backups then count as a gap.
+ */
 export function untracedBump({ file, timeline }: RestoredFile, startsAt: Revision): Origin {
   return { timeline, revision: lastRowUpTo(file, startsAt), startsAt, isLowerBound: true };
 }
 
 /**
- * Describes a restore within the current timeline. The restored state goes into `source`, because an origin in an earlier timeline would
- * mean that this one began there.
+ * Returns the origin for a restore that stayed in the current timeline. The restored timeline and revision are stored in the field
+ * `source`. If the origin itself named an earlier timeline, readers would conclude that the current timeline began there.
  */
 function asRaise(
   { timeline, revision, startsAt, isLowerBound }: Origin,
@@ -139,8 +150,8 @@ function asRaise(
  * the result is usually a lower bound.
  *
  * A bump compacts the database, and the last revision of an object usually changed a key that has been overwritten since. No digest can be
- * compared then. Such a snapshot counts as restored from these backups if its rows end within them and its bump is above them. Readers that
- * have the decryption key determine the origin again.
+ * compared then. The snapshot then counts as restored from these backups if they cover the revision of its last row, and if it was bumped
+ * to a revision above their end. Readers that have the decryption key determine the origin again.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for a damaged delta.
  */
 export async function originByDigests(
@@ -158,7 +169,8 @@ export async function originByDigests(
     if (source.timeline.timeline === restored.timeline) own = match;
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
-    // Without clear evidence, the snapshot continues its own timeline, so that revisions which were never captured remain a gap.
+    // Without clear evidence of another source, assume that the snapshot continues its own timeline. Revisions that were never captured are
+    // then still reported as a gap.
     else if (
       match.shared === lastRow ||
       (match.shared ?? 0) > own.end ||
@@ -168,7 +180,8 @@ export async function originByDigests(
     }
   }
   if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
-  // The watcher has already treated a bumped cluster with the old cluster ID as the same cluster.
+  // Assume the snapshot's own timeline as the origin. The watcher service made the same assumption when it saw a bumped revision with an
+  // unchanged cluster ID.
   return own?.origin;
 }
 
@@ -182,7 +195,7 @@ interface DigestMatch {
   end: Revision;
   /** The newest revision with equal digests. */
   shared: Revision | undefined;
-  /** The source inherited the revisions up to this one from earlier timelines. */
+  /** The last revision that the source timeline inherited from earlier timelines through a restore. */
   inheritedTo: Revision;
 }
 
@@ -218,7 +231,8 @@ async function compareDigests(
     const stored = await read();
     if (stored === null) continue;
     if (digestFits(stored, own.hex())) shared = revision;
-    // Digests also differ if a compaction has removed the last rows of a transaction.
+    // A different digest counts as a contradiction only if the snapshot has all rows of the revision. A compaction may have removed the
+    // last rows of a transaction, which also changes the digest.
     else isContradicted ||= own.rowCount >= rowCount;
     if (shared !== undefined || ++tries === DIGESTS_MAX) break;
   }
@@ -255,8 +269,8 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
 }
 
 /**
- * Returns the last revision up to which the snapshot has the same rows as the source. A bumped snapshot without rows shares only the
- * initial empty state.
+ * Returns the last revision up to which the snapshot has the same rows as the source timeline. If a bumped snapshot has no rows, the result
+ * is the initial revision of an empty etcd.
  */
 async function lastSharedRow(
   store: ObjectStore,
@@ -287,9 +301,10 @@ async function lastSharedRow(
 }
 
 /**
- * Determines the restored revision from the last shared row. A compaction has removed the snapshot's tombstones, so the restored revision
- * may be higher than that row. A later revision of the source counts as restored if every key that was put since the shared row has been
- * deleted again. The search stops at the first change to a key that the snapshot still has.
+ * Determines which revision was restored, starting from the last row that the snapshot and the source have in common. The restored revision
+ * may be higher than that row, because a compaction has removed the snapshot's tombstones. A later revision of the source is accepted if
+ * every key that was put after the common row has been deleted again by then. The search stops at the first change to a key that the
+ * snapshot still has.
  */
 async function originAfter(
   store: ObjectStore,
@@ -315,7 +330,8 @@ async function originAfter(
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
   if (isContradicted) return at(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  // The snapshot has rows that were never captured, and they may have overwritten the rows that are missing.
+  // The snapshot has revisions that are newer than the backups. Those may have overwritten the keys whose rows are missing from the
+  // snapshot.
   if (limit === end && lastRow > end && compactRevision > end) {
     return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
   }
@@ -323,7 +339,8 @@ async function originAfter(
   if (limit < end) return at(limit);
   const chain = chainTo(stretchAt(source, end).timeline, end);
   const count = compactRevision < end ? 0 : (await LiveKeys.of(keyHistory(store, chain, { ...all, to: end }))).count;
-  // Deletions that were never captured have left no row at all.
+  // Compare the numbers of keys. Deletions that happened after the last backup have left no row, neither in the backups nor in the
+  // compacted snapshot.
   return kept.count < count
     ? { ...at(raised === undefined ? end : end + 1), isLowerBound: true }
     : { ...at(end), isLossless: true };
@@ -333,7 +350,7 @@ function rowsOf(file: BoltFile): Bucket {
   return file.bucket(ROW_BUCKET)!;
 }
 
-/** Returns the revision of the last row with a key at or below a revision, and 0 without one. */
+/** Returns the revision of the last row at or below `revision` that belongs to a user key, or 0 if there is no such row. */
 function lastRowUpTo(file: BoltFile, revision: Revision): Revision {
   const cursor = rowsOf(file).cursor();
   let isFound =
@@ -349,7 +366,7 @@ function nextRowAfter(file: BoltFile, revision: Revision): Revision {
   return isFound ? decodeRevisionKey(cursor.key).main : Infinity;
 }
 
-/** Returns the digest of the rows of a revision, unless a compaction has visibly removed some of them. */
+/** Returns the digest of the rows of a revision, or undefined if it is evident that a compaction has removed some of those rows. */
 function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | undefined {
   const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
   let isFound = cursor.seek(encodeRevisionKey(revision));

@@ -17,7 +17,7 @@ export interface PrefixUsage {
   liveBytesBefore: number;
 }
 
-/** Usage of a single key; all fields are summed. */
+/** The space that a single key uses, with the same counters as `PrefixUsage`. */
 export type UsageItem = Omit<PrefixUsage, 'prefix'> & { key: Buffer };
 
 const SLASH = 0x2f;
@@ -41,7 +41,8 @@ export class PrefixGroups {
     let closed: PrefixUsage[] | undefined;
     while (open.length > 0 && !beginsWith(item.key, open.at(-1)!.start)) (closed ??= []).push(open.pop()!.sum);
     const length = prefixLength(item.key, this.#depth);
-    // Keys directly below a prefix are interleaved with those of its longer prefixes.
+    // Search all open groups, not only the last one. In sorted order, the keys directly below a prefix are interleaved with the keys of its
+    // longer prefixes.
     let group = open.findLast((one) => one.start.length === length);
     if (group === undefined) {
       const start = item.key.subarray(0, length);
@@ -107,7 +108,9 @@ export function usageOf({ key, storedBytes, rows, rowBytes }: KeyRows): UsageIte
   };
 }
 
-/** Yields the space that each key uses at one point in time, and used at an earlier point of the same history. */
+/**
+ * Yields the space that each key uses at one point in time, together with the space that it used at an earlier point of the same history.
+ */
 export async function* usageItems(
   moment: StoredMoment,
   before: Moment,

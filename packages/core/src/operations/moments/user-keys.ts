@@ -5,7 +5,7 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
-/** In memory, a record holds the key's hash in the field that has the key's offset in the index file. */
+/** The position of the key's hash in a record in memory. In the index file, the same field holds the offset of the key's bytes. */
 const HASH = 0;
 const SLOTS_MIN = 2_048;
 const WORDS_MIN = 2 ** 12;
@@ -13,7 +13,9 @@ const WORDS_MIN = 2 ** 12;
 const RESERVED_WORDS_MAX = 2 ** 26;
 /** The maximum size of the table, because record offsets are signed 32-bit integers. */
 const WORDS_MAX = 2 ** 31;
-/** Allocated memory counts as used only once it is written, so the memory limit is checked in steps of 4 MiB. */
+/**
+ * The memory limit is checked whenever another 4 MiB have been written, because allocated memory counts as used only once it is written.
+ */
 const STEP_SHIFT = 20;
 
 /**
@@ -93,7 +95,7 @@ export class UserKeys {
     let sum = 0;
     for (let index = 0; index < count; index++) sum ^= slots[packed[starts[index]! + PACKED_HASH]! & mask]!;
     for (let index = 0; index < count; index++) {
-      // The slot is not checked against the key, because each mispredicted branch would stall the CPU.
+      // Do not test whether the slot really belongs to the key. A test would add a branch, and each mispredicted branch stalls the CPU.
       const place = (slots[packed[starts[index]! + PACKED_HASH]! & mask]! & placeMask) << 1;
       const last = place + KEY_WORDS - 1 + wordsFor(packed[starts[index]! + PACKED_LENGTH]!);
       sum ^= words[place]! ^ words[last & (words.length - 1)]!;
@@ -211,7 +213,8 @@ export class UserKeys {
   }
 
   /**
-   * Grows the table for one more key, whose record ends at `end`. Larger offsets leave fewer bits for the hash, so all slots are rebuilt.
+   * Grows the table for one more key, whose record ends at `end`. All slots are rebuilt, because a slot holds both an offset and part of
+   * the hash, and larger offsets need more of its bits.
    */
   #grow(end: number): void {
     if (end > WORDS_MAX) {

@@ -13,7 +13,7 @@ const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0,
  * range_perm_cache.go.
  */
 export class AuthRules {
-  /** Set while etcd may have skipped permission checks, as old releases do during an alarm. Every request is then allowed. */
+  /** True while etcd may have skipped its permission checks, as old releases do while an alarm is active. Every request is then allowed. */
   isWaived = false;
   readonly #store: AuthStore;
   /** Collects the reasons why etcd may have decided the current request differently. The replay reports such requests as uncertain. */
@@ -39,7 +39,8 @@ export class AuthRules {
     // If a range ends before it begins, etcd's interval tree finds at most the permissions for its first key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
-    // Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not model.
+    // Mark the outcome as uncertain. Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not
+    // model.
     if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
     return true;
   }
@@ -51,7 +52,7 @@ export class AuthRules {
 
   #permits(caller: Caller, right: Right, span: KeySpan): boolean {
     if (!this.#store.isEnabled) return true;
-    // etcd refuses a request whose login is older than the last change of users or roles.
+    // etcd refuses a request whose auth token was issued before the last change to users or roles.
     if (caller.authRevision === 0 || caller.authRevision < this.#store.revision) return false;
     return this.isRoot(caller) || covers(this.#permitted(caller.user, right), span);
   }

@@ -7,7 +7,7 @@ import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import type { Reasons } from './doubts.ts';
 import { bytesOf, latin1, numbersOf } from './raft-request.ts';
 
-/** Names and keys are latin1 strings, which sort like their bytes. */
+/** One permission of a role. Names and keys are stored as latin1 strings, which sort like their bytes. */
 export interface Permission {
   /** authpb.Permission.Type: 0 read, 1 write, 2 both. */
   type: number;
@@ -67,7 +67,7 @@ export class AuthStore {
     for (const role of readMessages(file, 'authRoles')) {
       const [name, permissions] = [latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission)];
       store.#roles.set(name, permissions);
-      // An earlier part of this replay may have written the file.
+      // The order in the file is not necessarily etcd's order, because an earlier batch of this replay may have written the file.
       if (permissions.length > STABLE_SORT_MAX) store.#unordered.add(name);
     }
     for (const user of readMessages(file, 'authUsers')) {
@@ -187,7 +187,8 @@ export class AuthStore {
   }
 
   /**
-   * Grants a permission. etcd replaces an existing permission only if it is the first one with that key, and otherwise adds a second one.
+   * Grants a permission to a role. etcd compares the new permission only with the role's first permission that has the same key. It
+   * replaces that permission if the range matches, and otherwise adds the new one.
    */
   #grant(role: string, permissions: Permission[], granted: Permission, reasons: Reasons): boolean {
     const { key, rangeEnd } = granted;

@@ -20,7 +20,10 @@ export interface LiveKey {
   lease: bigint;
   /** The value, or undefined if it has not been loaded from the file. Few requests need values. */
   value: Uint8Array | undefined;
-  /** Position in its revision: together with `modRevision` it identifies the row in the file. */
+  /**
+   * The sub-revision, which is the position of the change within its revision. Together with `modRevision`, it identifies the row in the
+   * file.
+   */
   sub: number;
 }
 

@@ -14,7 +14,7 @@ export interface TailEntry {
   data: Buffer;
 }
 
-/** Any entry with data. */
+/** A raft entry that has data. It may be a normal entry or a membership change. */
 export interface TypedEntry extends TailEntry {
   /** 0 for an ordinary entry, else a membership change. */
   type: number;
@@ -39,7 +39,7 @@ export async function readLogTail(
   return { entries: entries.filter(({ type }) => type === 0), lastIndex };
 }
 
-/** Like `readLogTail`, with the membership changes. */
+/** Works like `readLogTail`, but also returns the membership changes. */
 export async function readWholeTail(
   segments: readonly WalSegment[],
   afterIndex: number,

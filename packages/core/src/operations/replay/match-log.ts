@@ -22,14 +22,17 @@ export interface Row {
   value: Uint8Array | undefined;
 }
 
-/** These limits keep the check within a fraction of a second, because it runs before etcd starts. */
+/**
+ * Limits on how much of the log is compared. They keep the check within a fraction of a second, because etcd does not start until it has
+ * finished.
+ */
 const ENTRIES_MAX = 10_000;
 const BYTES_MAX = 16 * 1024 * 1024;
 const ALIGNMENTS_MAX = 64;
 
 /**
- * Compares the newest rows of a database with the log entries that it records as applied. The log has checksums and the database has none,
- * so this detects pages that never reached the disk, and a database that belongs to a different log.
+ * Compares the newest rows of a database with the raft log entries that the database has applied. The log has checksums and the database
+ * has none, so this detects pages that never reached the disk, and a database that belongs to a different log.
  *
  * Rows and entries are walked backwards together. Any request may have failed in etcd, so every possible pairing of entries with revisions
  * is tracked. A pairing is discarded when a request that cannot have failed does not match the next revision.
@@ -44,7 +47,8 @@ export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[],
   // An alignment is one possible pairing of entries with revisions. It is stored as the newest revision that has no entry yet.
   let alignments = [info.revision];
   const applied = appliedIndex ?? Number(info.consistentIndex);
-  // etcd 3.4 (which stores no term) advances its applied index only with a write, so its database may show the effect of later requests.
+  // etcd 3.4 (which stores no term) advances its applied index only with a write, so its database may already contain alarms or auth
+  // changes from entries after that index.
   let areRulesKnown = info.alarms.length === 0 && (info.term !== undefined || !changesRulesAfter(runs, applied));
   let hasWrites = false;
   for (const { index, data } of newestApplied(runs, applied)) {
@@ -89,8 +93,8 @@ function changesRulesAfter(runs: readonly (readonly LogEntry[])[], index: number
 }
 
 /**
- * Returns whether etcd must have accepted a request. Only root's permissions are certain, because some etcd releases refuse other users
- * after a restart (etcd-io/etcd#14355).
+ * Returns whether etcd must have accepted a request. With authentication enabled, that is certain only for root, because some etcd releases
+ * refuse other users after a restart (etcd-io/etcd#14355).
  */
 function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
   if (request.kind !== 'put' || request.lease !== 0n || request.ignoreValue || request.ignoreLease) return false;

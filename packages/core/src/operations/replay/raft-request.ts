@@ -51,8 +51,8 @@ export interface TxnOp {
 export type RequestOp = PutOp | DeleteOp | RangeOp | TxnOp;
 
 /**
- * The request in an ordinary raft entry. `auth` changes users, roles or permissions, and `field` is its number in InternalRaftRequest. `none`
- * does not change the keyspace, but may set the version of the cluster.
+ * The request in a normal raft entry. The kind `auth` changes users, roles or permissions, and its `field` is the request's field number in
+ * InternalRaftRequest. The kind `none` changes no keys, but may set the cluster version.
  */
 export type RaftRequest = { caller: Caller } & (
   | PutOp
@@ -73,8 +73,8 @@ const AUTH_READS = new Set([1012, 1013, 1102, 1106, 1107, 1202]);
 const NOTHING = new Uint8Array(0);
 
 /**
- * Decodes the data of an ordinary raft entry. Source: etcd api/etcdserverpb/raft_internal.proto and rpc.proto.
- * Keys are latin1 strings, which sort like their bytes. Byte strings are views.
+ * Decodes the data of an ordinary raft entry. Source: etcd api/etcdserverpb/raft_internal.proto and rpc.proto. Keys are latin1 strings,
+ * which sort like their bytes. Other bytes are views of `data`, not copies.
  * @throws EtcdOpsError MVCC_DAMAGED when it is no protobuf message.
  */
 export function decodeRaftRequest(data: Uint8Array): RaftRequest {

@@ -20,7 +20,7 @@ const REQUEST_BYTES = 512;
 export interface ReplayOptions {
   /** Requests to apply before the entries. */
   before?: readonly RaftRequest[];
-  /** As for `replayLog`. */
+  /** The version of the etcd that wrote the log, as in `replayLog`. */
   etcdVersion?: string;
   signal?: AbortSignal | undefined;
 }

@@ -9,8 +9,8 @@
  *
  * One wrong decision would shift every later revision, and later comparisons of revisions would then fail. So the replay follows two rules:
  * - The rows equal etcd's rows byte for byte. Tests check this against real servers with `testing/random-requests.ts`.
- * - If an outcome depends on something that no file records, the replay follows the response that the client most likely received, and
- *   counts the request as uncertain (`doubts.ts`). Every caller that uses the rows reports these counts.
+ * - If an outcome depends on something that no file records, the replay assumes the outcome that etcd most likely reported to the client,
+ *   and counts the request as uncertain (`doubts.ts`). Every caller that uses the rows reports these counts.
  *
  * `match-log.ts` does the reverse: it checks the newest rows of a database against the entries that should have written them.
  */
@@ -37,7 +37,7 @@ export interface ReplayedLog {
   revision: Revision;
   /** The number of log entries that the database has not applied yet. */
   entries: number;
-  /** Changes of users, roles and permissions among them. They create no rows and are not in the delta. */
+  /** How many of the unapplied entries change users, roles or permissions. Such entries create no rows, so they are not in the delta. */
   authChanges: number;
   doubts: Doubts;
   /** The rows that the entries create; undefined when they create none. */
@@ -46,7 +46,7 @@ export interface ReplayedLog {
 
 /** Size of the batches in which rows go to the encoder. */
 const BLOCK_BYTES = 256 * 1024;
-/** Applying a request counts like reading this many bytes when deciding to yield to the event loop. */
+/** The cost of applying one request, expressed in bytes read. It is used to decide when to yield to the event loop. */
 const REQUEST_COST_BYTES = 4096;
 
 /**
@@ -94,7 +94,8 @@ export async function applyRequests(
   const mayHaveUsers = auth.isEnabled || requests.some(({ kind }) => kind === 'auth');
   const wanted = new WantedKeys();
   for (const request of requests) wanted.add(request, mayHaveUsers);
-  // A new cluster may serve requests before it has set its cluster version.
+  // If the database has no cluster version yet, take the first one that a request sets. A new cluster may serve requests before it has set
+  // its version.
   let clusterVersion = info.clusterVersion ?? requests.map(versionSetBy).find((version) => version !== undefined);
   const applier = new RequestApplier({
     info,

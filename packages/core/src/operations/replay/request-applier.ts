@@ -39,7 +39,7 @@ export interface ApplierOptions {
  */
 export class RequestApplier {
   revision: Revision;
-  /** Granted and revoked leases: watches do not report them. */
+  /** The leases that the requests granted and revoked. They are recorded separately, because they create no rows. */
   readonly leaseRecords: LeaseRecord[] = [];
   /** Number of changes of users, roles or permissions. */
   authChanges = 0;
@@ -55,7 +55,10 @@ export class RequestApplier {
   readonly #auth: AuthStore;
   readonly #rules: AuthRules;
   readonly #onRow: RowSink;
-  /** The version-dependent checks that this etcd makes for `certain`, and those that are `possible` if its patch release is unknown. */
+  /**
+   * The transaction checks that depend on the etcd version. `certain` has those that this etcd definitely makes. `possible` has those that
+   * it may make, if its patch release is unknown.
+   */
   #checks: ReturnType<typeof txnChecksOf>;
 
   constructor({ info, keyspace, auth, leases, onRow, etcdVersion }: ApplierOptions) {
@@ -228,7 +231,7 @@ export class RequestApplier {
   }
 
   #recordLease(id: bigint, grantedTtlSeconds: number): void {
-    // Revoking a lease deleted its keys in the revision being written.
+    // If revoking the lease has deleted keys, the record gets the revision of those deletions, which is still being written.
     const askedAtRevision = this.revision + (this.#changes > 0 ? 1 : 0);
     this.leaseRecords.push({
       id,
@@ -249,7 +252,7 @@ export class RequestApplier {
     return rules.allows(caller, 'write', key, rangeEnd) && (!prevKv || rules.allows(caller, 'read', key, rangeEnd));
   }
 
-  /** The caller needs permissions for both branches, whichever is taken. */
+  /** Checks the permissions for a transaction. The caller needs permissions for both branches, whichever branch is taken. */
   #mayTxn(caller: Caller, { compares, success, failure }: TxnOp, checks: TxnChecks): boolean {
     return (
       compares.every(({ key, rangeEnd }) => this.#rules.allows(caller, 'read', key, rangeEnd)) &&
@@ -285,7 +288,7 @@ function putsAny({ success, failure }: TxnOp, checks: TxnChecks): boolean {
   );
 }
 
-/** Source: etcdserverpb.Compare.CompareResult. */
+/** Returns whether `difference` satisfies the operator of a comparison. Source: etcdserverpb.Compare.CompareResult. */
 function fits({ result }: Compare, difference: number): boolean {
   return [difference === 0, difference > 0, difference < 0, difference !== 0][result] ?? true;
 }

@@ -1,19 +1,22 @@
 /** The checks of a transaction that were added to etcd in patch releases. An earlier etcd may accept a request that a later one refuses. */
 export interface TxnChecks {
-  /** Permissions for the operations of a nested transaction (CVE-2026-33343). */
+  /** Whether etcd checks the permissions for the operations of a nested transaction (CVE-2026-33343). */
   nestedRights: boolean;
-  /** Permissions for the lease and the previous value of a put; outside of transactions etcd always checked them. */
+  /**
+   * Whether etcd checks the permissions for the lease and the previous value of a put in a transaction. Outside transactions, it always
+   * did.
+   */
   putRights: boolean;
-  /** The alarm NOSPACE also refuses puts of a nested transaction. */
+  /** Whether the alarm NOSPACE also makes etcd refuse the puts of a nested transaction. */
   nestedPuts: boolean;
   /**
-   * Every member checks the reads. In earlier releases, only the member on which the client was still waiting did (removeNeedlessRangeReqs
-   * in server.go).
+   * Whether every member checks the reads in a transaction. In earlier releases, only the member that the client was waiting on checked
+   * them (removeNeedlessRangeReqs in server.go).
    */
   reads: boolean;
-  /** A new alarm does not disable the other checks. See `Alarms`. */
+  /** Whether etcd keeps enforcing its other checks after a new alarm is raised. See `Alarms`. */
   despiteAlarms: boolean;
-  /** A new alarm does not disable the permission checks. */
+  /** Whether etcd keeps checking permissions after a new alarm is raised. */
   rightsInAlarm: boolean;
 }
 
@@ -33,8 +36,8 @@ const FIRST_PATCH: Readonly<Record<keyof TxnChecks, Readonly<Record<number, numb
 const OLDEST_MINOR = 4;
 
 /**
- * Returns the checks that an etcd makes for certain, and those that it may make. They differ when only the release line is known (`3.5`),
- * and a data directory records no more than that.
+ * Returns the checks that an etcd version definitely makes, and those that it may make. The two sets differ if the patch release is
+ * unknown, as in `3.5`. A data directory never records the patch release.
  */
 export function txnChecksOf(version: string | undefined): { certain: TxnChecks; possible: TxnChecks } {
   const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/.exec(version ?? '') ?? [];

@@ -4,7 +4,7 @@ import type { RaftRequest, RequestOp } from './raft-request.ts';
 
 /** Collects the keys that the requests of a raft log refer to, so that a replay loads only those keys from the database, in one pass. */
 export class WantedKeys {
-  /** Keys that a request may create: they need an entry even if the store has none of them. */
+  /** The keys that a request may create. They must be tracked even if they do not exist in the database yet. */
   readonly written = new Set<string>();
   /** Leases whose keys are needed: revoking a lease deletes its keys. */
   readonly leases = new Set<bigint>();
@@ -41,7 +41,9 @@ export class WantedKeys {
     return this.#spans.length > 0;
   }
 
-  /** Whether a request names a key with this hash individually, or `remember` added it. */
+  /**
+   * Returns whether the key with this hash was added as a single key, either by a request or by `remember`. Key ranges are not considered.
+   */
   hasPoint(hash: KeyHash): boolean {
     return this.#points.find(hash) !== -1;
   }

@@ -50,7 +50,8 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   };
   for await (const { entry, reader } of options.deltas) {
     requireOfChain({ entry, reader }, options);
-    // A revision may continue in the next block of its delta, never in the next delta.
+    // Skip the rows that earlier deltas have already appended. The limit is set once per delta, because a revision may span several blocks
+    // of one delta, but never two deltas.
     const clipAt = appended.lastRevision;
     const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
     try {
@@ -65,7 +66,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
         await options.settle?.();
         await yielder.tick(block.bytes.length);
       }
-      // Report damage anywhere in an object, even if this restore reads no rows there.
+      // Verify the rest of the delta too. A restore reports damage anywhere in an object, even in parts whose rows it does not need.
       await reader.checkUnread(range);
     } catch (error) {
       throw asDamageOf(entry.key, error);

@@ -17,8 +17,9 @@ import {
 } from './written-rows.ts';
 
 /**
- * Restores a short chain by using the full snapshot as the database file. Either the snapshot's rows above the planned revision are
- * removed, or the rows of the deltas are appended to the bucket `key`. Appending may start while the snapshot is still being copied.
+ * Restores a chain with few deltas, by using a copy of the full snapshot as the database file. Either the snapshot's rows above the planned
+ * revision are removed, or the rows of the deltas are appended to the bucket `key`. Appending may start while the snapshot is still being
+ * copied.
  */
 export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, phases, path, opened } = job;
@@ -32,7 +33,7 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
     await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
-  // `pages` and `lower` both refer to the stored full snapshot, from which pages are read that the new file does not have. `pages` is
+  // Pages that the new file does not have are read from the stored full snapshot, to which both `pages` and `lower` refer. `pages` is
   // needed at least until the copy ends. `lower` is needed permanently if the restore is an overlay (`isLayered`). `plan.cutFull` means
   // that the snapshot has rows above the requested revision.
   const { lower, pages } = fetched;

@@ -32,7 +32,8 @@ export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const check = createFullCheck(full, options);
   const copiesInBackground =
     options.isLayered !== true && options.unpacked === undefined && isCopiedByRuns(check, full.manifest.storedBytes);
-  // A layered fetch writes only the meta pages, and returns the stored full snapshot as `lower`. `copyPages` then fills in the other pages.
+  // With `isLayered`, `fetchFull` writes only the meta pages, and returns the stored full snapshot as `lower`. `copyPages` then fills in
+  // the other pages.
   const fetched = await fetchFull(copiesInBackground ? { ...options, isLayered: true } : options);
   const { lower: pages, databaseBytes } = fetched;
   if (!copiesInBackground || pages === undefined) {

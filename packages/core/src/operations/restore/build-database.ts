@@ -27,11 +27,14 @@ export interface FullFacts {
   leases: Map<bigint, StoredLease>;
   /** Collects the lease records of the rest of the chain. */
   chainLeases: ChainLeases;
-  /** If the full snapshot is truncated, these are the leases of the keys that exist at the planned revision. */
+  /**
+   * The leases of the keys that exist at the planned revision. They are collected only if the restore removes later rows from the full
+   * snapshot.
+   */
   referencedLeases: Map<bigint, Revision>;
 }
 
-/** Reads the facts of a fetched full snapshot, and compares them with its manifest and the plan. */
+/** Reads the revision, leases and other metadata of a fetched full snapshot, and checks them against its manifest and the plan. */
 export async function readFullFacts(file: BoltFile, options: RestoreOptions): Promise<FullFacts> {
   const { full, revision, cutFull } = options.plan;
   const info = readStoreInfo(file);
@@ -51,7 +54,7 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
   return { info, leases, chainLeases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
 }
 
-/** Selects the leases, and writes the new membership into the store. */
+/** Writes the leases and the new cluster membership into the restored database. */
 export async function writeStoreBuckets(
   writer: BoltWriter,
   facts: FullFacts,
@@ -127,8 +130,8 @@ function leaseRows(leases: LeasePlan, facts: FullFacts, settings: RestoreSetting
   if (settings.leases === 'drop') return [];
   return [...leases.ttlSeconds].map(([id, ttlSeconds]) => {
     const stored = facts.leases.get(id);
-    // If a delta has a different TTL than the full snapshot, the snapshot's checkpoint is outdated or belongs to an earlier lease with the
-    // same ID.
+    // Keep the remaining TTL from the snapshot's lease checkpoint only if the granted TTL is unchanged. If a delta records a different TTL,
+    // the checkpoint is outdated or belongs to an earlier lease with the same ID.
     const keeps = settings.leases === 'keep' && stored?.ttlSeconds === ttlSeconds;
     return encodeLeaseRow(id, ttlSeconds, keeps ? stored.remainingTtlSeconds : 0);
   });
@@ -178,8 +181,8 @@ function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
 }
 
 /**
- * Returns a filter for the lease records that have a TTL or are later than the revision. The other records only show that a lease had ended
- * earlier, which is irrelevant for a lease that is in use.
+ * Returns a filter that accepts the lease records that have a TTL or are later than `revision`. Any other record only shows that a lease
+ * with the same ID ended earlier, which says nothing about a lease that is in use at `revision`.
  */
 function isUsefulHint(revision: Revision): (record: LeaseRecord) => boolean {
   return (record) => record.grantedTtlSeconds > 0 || record.askedAtRevision > revision;

@@ -44,7 +44,10 @@ export class ChainLeases {
     this.#objectsTaken = 0;
   }
 
-  /** Adds at least the lease objects up to a revision. Adding one too early is harmless, because each record has its own revision. */
+  /**
+   * Adds the records of all lease objects up to a revision, and possibly of some later ones. Adding a record early is harmless, because
+   * each record carries its own revision.
+   */
   async #takeObjects(upTo: Revision): Promise<void> {
     const { store, plan } = this.#source;
     const { leases = [] } = plan;

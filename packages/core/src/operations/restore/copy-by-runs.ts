@@ -7,14 +7,17 @@ import type { FullCheck } from './full-check.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
 export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'writtenBytes' | 'busyUntil' | 'signal'> {
-  /** The path of the target, if anything is written. */
+  /** The path of the target file. It is omitted if the source is only verified. */
   path?: string;
   /** Start to sync the file while it is written; default: true. */
   isDurable?: boolean | undefined;
   onBytes?: ((bytes: number) => void) | undefined;
 }
 
-/** Returns whether worker threads can copy and verify a file of this size, and are worth starting. They do not support I/O throttling. */
+/**
+ * Returns whether to copy and verify a file on worker threads. The threads are started only for a large file that has CRCs, and they cannot
+ * be used with I/O throttling.
+ */
 export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCheck & { runs: RunChecker } {
   return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN && currentPace() === undefined;
 }

@@ -22,9 +22,9 @@ const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
 const LARGE_AHEAD = 6;
 const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
-/** Size of the reads of rows from a file; only a single larger row needs more. */
+/** The number of bytes that are read from a delta file at a time. A read is larger only if a single row exceeds this size. */
 const SCRATCH_BYTES = 2 * 1024 * 1024;
-/** Size of the reads of rows from a store. */
+/** The number of bytes in each range request for the rows of a delta in a store. */
 const RANGE_BYTES = 3 * 1024 * 1024;
 /** Copying a delta up to this size needs no I/O throttling, because the copy is deleted before the kernel writes it to disk. */
 const SHORT_LIVED_BYTES_MAX = 8 * 1024 * 1024;
@@ -40,19 +40,22 @@ const SMALL_BYTES_MAX = 256 * 1024;
 export interface FetchDeltasOptions {
   store: ObjectStore;
   deltas: readonly DeltaEntry[];
-  /** An existing directory for deltas that are too large for memory. Without it, they are read by ranges, and only CRCs are checked. */
+  /**
+   * An existing directory for deltas that are too large for memory. Without this directory, such deltas are read with range requests, and
+   * only CRCs are checked.
+   */
   spoolDir?: string | undefined;
   /** Number of deltas fetched ahead of the one in use. By default, small ones are limited only by `prefetch`. */
   fetchersMax?: number | undefined;
-  /** For callers that fetch deltas one by one in separate calls: reuses the buffers of the previous call. */
+  /** Buffers to reuse, for callers that fetch their deltas in several separate calls. */
   memory?: DeltaMemory | undefined;
   /**
    * True if the caller keeps no reference to a delta's bytes when it requests the next delta, so that the memory can be freed immediately.
    */
   isTransient?: boolean | undefined;
   /**
-   * Reads a large delta from the store with range requests, instead of copying it to the spool. Its SHA-256 can be verified only with the
-   * copy.
+   * Reads a large delta from the store with range requests, instead of copying it to the spool. The delta's SHA-256 is then not verified,
+   * because that requires the whole file.
    */
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */

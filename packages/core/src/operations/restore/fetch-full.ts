@@ -22,7 +22,7 @@ import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
-/** The decompressor may be ahead of the disk writes by this many bytes. */
+/** The maximum number of decompressed bytes that may be waiting to be written to disk. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 const BATCH_BYTES = 1024 * 1024;
 
@@ -82,7 +82,8 @@ export interface FetchedFull {
 export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull> {
   const { store, full, path, skipHashCheck, unpacked, isLayered = false } = options;
   return await blaming(full.key, async () => {
-    // An earlier attempt that failed on a damaged delta may already have consumed the file.
+    // Use the file that was fetched earlier only if it still exists. A previous attempt may have moved it, and then failed on a damaged
+    // delta.
     if (unpacked?.key === full.key && (isLayered || unpacked.isCopy) && existsSync(unpacked.path)) {
       return await useUnpacked(unpacked.path, options);
     }
@@ -114,7 +115,7 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
   return manifest.codec === 'none' && manifest.encryption === undefined;
 }
 
-/** Returns the checksums with which the pages under an overlay are verified when they are read. */
+/** Returns the block checksums of the full snapshot under an overlay. They are used to verify its pages when those are read. */
 function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
   const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;

@@ -4,8 +4,8 @@ import { directoriesOf, type RestoreMember } from './restore-options.ts';
 import { StagedDirectory } from './staged-directory.ts';
 
 /**
- * Whether another process is working on the restore with this id. Takes 15 s if that process may be on another host or in another
- * container.
+ * Returns whether another process is running the restore with this ID. The check takes 15 s if that process may be on another host or in
+ * another container, because only its heartbeat can be observed.
  */
 export async function isBeingRestored(members: readonly RestoreMember[], id: string): Promise<boolean> {
   const atWork = await Promise.all(directoriesOf(members).map((path) => StagedDirectory.isAtWork(path, id)));
@@ -13,11 +13,12 @@ export async function isBeingRestored(members: readonly RestoreMember[], id: str
 }
 
 /**
- * Completes a restore that was killed while it published its members, and returns its result. A restore builds each data directory in a
- * staging directory with a receipt (its id and result), and publishes it by a rename. All members are durable before the first rename, so
- * the remaining ones only need renaming. Published members are not touched, because etcd may have started from them.
- * @returns undefined unless all directories belong to that restore: it then runs, or is refused, like any other.
- * @throws EtcdOpsError TARGET_OCCUPIED when another restore works there.
+ * Completes a restore that was killed while it moved the data directories to their final paths, and returns its result. A restore builds
+ * each data directory in a staging directory, together with a receipt (the restore's ID and result), and then renames it. All directories
+ * are synced before the first rename, so the remaining ones only need to be renamed. Directories that are already at their final paths are
+ * not touched, because etcd may have started from them.
+ * @returns undefined unless all directories belong to the restore with this ID. The request is then handled as a new restore.
+ * @throws EtcdOpsError TARGET_OCCUPIED if another restore is using one of the directories.
  */
 export async function finishKilledRestore(
   members: readonly RestoreMember[],
@@ -39,8 +40,8 @@ export async function finishKilledRestore(
   }
   const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
-    // Take over all directories before publishing the first one. Otherwise, if the original restore is still running after all, it would
-    // delete what it had published.
+    // Take over all directories before renaming the first one. The original restore may still be running after all. If it failed while it
+    // still owned its directories, it would delete those that are already at their final paths.
     for (const stage of stages) await stage.takeOver(id);
     for (const stage of waiting) await stage!.publish();
     // The restore has succeeded even if this cleanup fails.

@@ -8,7 +8,7 @@ import type { FullEntry } from '../../repository/inventory.ts';
 export interface FullCheckOptions {
   /** Check the bytes against the manifest. */
   verify: boolean;
-  /** Check by SHA-256 even if the manifest has faster checksums; with `also`, by both. */
+  /** Verifies the SHA-256 even if the manifest has faster checksums. With the value `also`, both kinds of checksum are verified. */
   sha256?: boolean | 'also' | undefined;
   /** Accept a file whose own trailing SHA-256 is missing or wrong. */
   skipHashCheck: boolean;
@@ -29,8 +29,8 @@ export interface FullCheck {
 }
 
 /**
- * Chooses the cheapest check that detects every changed bit. That is the CRCs in the manifest, or the authentication tags of age for an
- * encrypted snapshot that was read back after its upload. Otherwise it is SHA-256.
+ * Chooses the cheapest check that detects every changed bit. It uses the CRCs in the manifest if there are any. For an encrypted snapshot
+ * that was read back after its upload, the authentication tags of the age encryption are enough. Otherwise it uses SHA-256.
  */
 export function createFullCheck(full: FullEntry, options: FullCheckOptions): FullCheck {
   const { plainCrc32, readBack } = full.manifest;
@@ -130,8 +130,8 @@ class Sha256Check implements FullCheck {
 }
 
 /**
- * Returns the size of the database in a snapshot file of this size. Source: etcdutl/snapshot/v3_snapshot.go, hasChecksum: a size of 32
- * above a multiple of 512 means that the file ends with etcd's SHA-256.
+ * Returns the size of the database in a snapshot file of `fileBytes` bytes. If the file size is 32 above a multiple of 512, the file ends
+ * with etcd's SHA-256, which is not part of the database. Source: hasChecksum in etcdutl/snapshot/v3_snapshot.go.
  */
 export function databaseBytesOf(full: FullEntry, fileBytes: number, skipHashCheck: boolean): number {
   if (fileBytes % 512 === TRAILER_BYTES) return fileBytes - TRAILER_BYTES;

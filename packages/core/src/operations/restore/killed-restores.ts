@@ -10,15 +10,16 @@ import { removeRemains } from './stage-remains.ts';
 const DIRECTORIES_MAX = 20_000;
 
 export interface KilledRestore {
-  /** The working directory, in which the restore was being built. */
+  /** The working directory in which the killed restore was building its result. */
   work: string;
-  /** The id of its request. */
+  /** The ID of the restore request. */
   request: string;
 }
 
 /**
- * Finds the working directories that killed restores of the restorer service left behind. It follows no symbolic links, and takes 15 s if a
- * directory belongs to another host or container. Restores from the command line have no request ID, and are left for the user to clean up.
+ * Finds the working directories that were left behind when the restorer service was killed during a restore. It follows no symbolic links,
+ * and takes 15 s if a directory belongs to another host or container. Restores from the command line have no request ID, and are left for
+ * the user to clean up.
  */
 export async function findKilledRestores(roots: readonly string[], signal: AbortSignal): Promise<KilledRestore[]> {
   const directories = [...roots];
@@ -44,8 +45,8 @@ export async function findKilledRestores(roots: readonly string[], signal: Abort
 }
 
 /**
- * Deletes the working directory of a killed restore, unless another request has taken it over. Data directories that were already published
- * are complete, and are kept.
+ * Deletes the working directory of a killed restore, unless another request has taken it over. Data directories that were already moved to
+ * their final paths are complete, and are kept.
  * @throws EtcdOpsError TARGET_OCCUPIED if the restore's process has resumed.
  */
 export async function removeKilledRestore({ work, request }: KilledRestore): Promise<void> {

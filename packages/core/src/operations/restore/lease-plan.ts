@@ -48,9 +48,12 @@ export function planLeases(input: LeasePlanInput): LeasePlan {
 }
 
 interface LeaseFacts {
-  /** The newest record with a TTL that is not later than the revision. */
+  /** The lease's newest record that has a TTL and is not later than the restored revision. */
   known?: LeaseRecord;
-  /** Fallback: the oldest later record with a TTL, or the newest one from before the full snapshot. */
+  /**
+   * The record to use if `known` is missing. It is the oldest record with a TTL after the restored revision, or else the newest one from
+   * before the full snapshot.
+   */
   hint?: LeaseRecord;
   /** The newest revision, up to the restored one, at which etcd reported the lease as expired or revoked. */
   gone?: Revision;
@@ -83,7 +86,8 @@ export class LeaseIndex {
   /** Adds the next records, including those that were queried after the revision to restore. */
   add(records: readonly LeaseRecord[]): void {
     const { revision, fullRevision } = this.#scope;
-    // A truncated full snapshot has the leases of a later revision, so the lease records are more accurate.
+    // The full snapshot's leases normally take precedence over older records. But if the snapshot is later than the restored revision, it
+    // has the leases of that later revision, so the records are more accurate.
     const outdatedBelow = fullRevision <= revision ? fullRevision : 0;
     for (const record of records) {
       const fact = this.facts.get(record.id) ?? {};
@@ -99,8 +103,8 @@ export class LeaseIndex {
 
   /**
    * Records that the database will be compacted at `revision` or later. No remaining row then refers to a lease that ended earlier, so such
-   * leases can be dropped, and memory use does not grow with the chain. A lease is kept for one more sweep, because etcd reports it as
-   * ended shortly before it deletes its keys.
+   * leases are dropped from the index in periodic sweeps, and memory use does not grow with the chain. An ended lease is kept for one more
+   * sweep, because etcd reports a lease as ended shortly before it deletes the lease's keys.
    */
   compactedAt(revision: Revision): void {
     const { atSize, upTo } = this.#sweep;

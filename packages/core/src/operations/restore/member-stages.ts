@@ -12,11 +12,11 @@ import type { StageMarker } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** The directories of one member during the restore. */
+/** The temporary (staging) directories in which the restore builds the files of one member. */
 export interface MemberStage {
   member: Member;
   data: StagedDirectory;
-  /** Set when the write-ahead log has a separate directory. */
+  /** The staging directory of the write-ahead log. It is set only if the log is outside the data directory. */
   wal: StagedDirectory | undefined;
   snapDir: string;
   walDir: string;
@@ -24,8 +24,8 @@ export interface MemberStage {
 }
 
 /**
- * The staging directories of all members in a restore. Nothing is visible before `publish`, and `discard` deletes everything. Leftovers of
- * an earlier, killed restore in the same locations are deleted first.
+ * The staging directories of all members in a restore. Nothing appears at the final paths until `publish` renames the directories, and
+ * `discard` deletes everything. If an earlier restore to the same paths was killed, its leftovers are deleted first.
  */
 export class MemberStages {
   readonly members: readonly MemberStage[];
@@ -35,7 +35,8 @@ export class MemberStages {
   }
 
   /**
-   * Creates the staging directories of all members. `request` is the id that `isBeingRestored` looks for.
+   * Creates the staging directories of all members. `request` is the ID of the restore request, by which `isBeingRestored` finds this
+   * restore.
    * @throws EtcdOpsError TARGET_OCCUPIED
    */
   static async prepare(
@@ -44,7 +45,7 @@ export class MemberStages {
   ): Promise<MemberStages> {
     const members: MemberStage[] = [];
     try {
-      // It may take seconds to make sure that no process works on a leftover directory, so check all of them in parallel.
+      // Check all leftover directories in parallel, because it may take seconds to confirm that no process is still using one.
       await Promise.all(directoriesOf(wanted).map((path) => StagedDirectory.leftAt(path, signal)));
       for (const { member, dataDir, walDir } of wanted) {
         const data = await StagedDirectory.prepare(dataDir, {
@@ -68,23 +69,27 @@ export class MemberStages {
     }
   }
 
-  /** Writes a receipt into each directory; `finishKilledRestore` reads it. */
+  /**
+   * Writes a receipt, with the ID and result of the restore, into each directory. If this process is killed, `finishKilledRestore` reads
+   * it.
+   */
   async sign(receipt: Receipt): Promise<void> {
     for (const { data } of this.members) await writeReceipt(data.content, receipt);
   }
 
   /**
-   * Renames every staging directory to its final path. The WAL directory goes first, because etcd would start from a data directory without
-   * a WAL as a new member. The files must already be synced; this function syncs the directories.
+   * Renames every staging directory to its final path. A separate WAL directory is renamed first. Otherwise, etcd could find a data
+   * directory without a WAL, and would start as a new member. The files must already be synced; this function syncs the directories.
    */
   async publish(): Promise<void> {
-    // Check all directories before the first one is published.
+    // Before the first rename, check that no other restore has taken over any of the directories.
     for (const stage of this.#stages()) await stage.refuseIfLost();
     for (const { data, wal, snapDir, walDir } of this.members) {
       const directories = [snapDir, join(data.content, 'member'), data.content, walDir];
       for (const directory of directories) await syncDirectory(directory);
       if (wal === undefined) continue;
-      // If this process is killed between the two renames, the next run recognises the WAL by its inode and time, and deletes it.
+      // Record the WAL's inode and modification time. If this process is killed after it renames the WAL directory but before it renames
+      // the data directory, the next restore uses them to recognise and delete the WAL.
       const { ino, mtimeMs } = await lstat(join(walDir, FIRST_WAL_NAME));
       await data.note({ walInode: ino, walModifiedMs: mtimeMs });
       await wal.publish();
@@ -92,7 +97,10 @@ export class MemberStages {
     for (const { data } of this.members) await data.publish();
   }
 
-  /** Deletes the working directories of published members, and returns a warning for each that could not be deleted. */
+  /**
+   * Deletes the working directories after the members' directories were moved to their final paths. Returns a warning for each working
+   * directory that could not be deleted.
+   */
   async close(): Promise<Warning[]> {
     const warnings: Warning[] = [];
     for (const stage of this.#stages()) {
@@ -106,8 +114,9 @@ export class MemberStages {
   }
 
   /**
-   * Deletes everything, including published directories. The exception is a restore that another process has taken over because this one
-   * appeared dead: the other process finishes it, and etcd may already be running from its directories.
+   * Deletes all directories of the restore, including those that were already moved to their final paths. The exception is a restore that
+   * another process has taken over because this process appeared dead. The other process then finishes the restore, and etcd may already be
+   * running from its directories.
    */
   async discard(): Promise<void> {
     const stages = this.#stages().toReversed();
@@ -121,7 +130,7 @@ export class MemberStages {
   }
 }
 
-/** Deletes a WAL that was published without its data directory. No etcd can have used it. */
+/** Deletes a WAL that a killed restore moved to its final path without also moving the data directory. No etcd can have used that WAL. */
 async function removeUnusedWal(marker: Partial<StageMarker>, walDir: string | undefined): Promise<void> {
   const note = marker.note;
   if (walDir === undefined || note === undefined) return;

@@ -16,20 +16,20 @@ import { Warning } from '../../base/warnings.ts';
 export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas' | 'leaseObjects' | 'receipt'> {
   /** The listing from which `plan` was made. */
   inventory: Inventory;
-  /** Exactly the full snapshot of the plan was requested, so no other objects may replace it. */
+  /** True if the user requested exactly the plan's full snapshot, so that no other backup may be used instead. */
   isFixed: boolean;
-  /** The bump to apply; excludes `bumpRevision`. */
+  /** The safe revision bump to apply. It cannot be combined with `bumpRevision`. */
   safeBump?: SafeBump | undefined;
-  /** As for `restore`, plus what was chosen here. */
+  /** The receipt to write, as in `restore`. The report that it receives also has the fields that this module adds. */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
 export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan' | 'isFixed' | 'safeBump'> {
-  /** A revision, a time, a snapshot or the latest. */
+  /** The point in time to restore: a revision, a time, a snapshot or the latest state. */
   restoreTo: RestoreTarget;
-  /** `latest` means the newest restorable state, even if the listing shows that more was captured. */
+  /** If true, `latest` means the newest restorable state, even if the listing shows that later revisions were captured. */
   allowOlder?: boolean | undefined;
-  /** Bump the revision far enough that no watcher of the old cluster can be ahead of it; excludes `bumpRevision`. */
+  /** Bump the revision far enough that no watcher of the old cluster can be ahead of it. It cannot be combined with `bumpRevision`. */
   safeBump?: boolean | WantedSafeBump | undefined;
 }
 
@@ -64,7 +64,7 @@ const PLAN_CODES: readonly ErrorCode[] = [
 ];
 
 /**
- * Resolves a target and restores it, for a caller that has no plan yet.
+ * Plans and runs the restore of a point in time, for a caller that has no plan yet.
  * @throws as `planRestoreFrom` and `restorePlanned`.
  */
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
@@ -76,13 +76,14 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
 }
 
 /**
- * Restores a plan, and holds its objects so that retention does not remove them meanwhile.
+ * Runs a planned restore, and protects the plan's objects from garbage collection while it runs.
  *
- * Two fallbacks choose other objects: `holdPlan` if retention has marked one since the listing, and `planWithout` if one proves damaged.
- * Neither changes the revision, the timeline or the bump, because an older state is the operator's choice.
+ * In two cases, other objects are used instead of the planned ones. `holdPlan` replaces an object that was marked for deletion after the
+ * listing, and `planWithout` replaces a damaged object. Neither changes the revision, the timeline or the bump, because only the operator
+ * may choose an older state.
  *
- * @throws DamagedObjectError the damage, when no other chain gives the revision: its remedy names the newest revision that can still be
- * restored; otherwise as `restore`.
+ * @throws DamagedObjectError if an object is damaged and no other chain can restore the revision. Its remedy names the newest revision that
+ * can still be restored. Other errors are as for `restore`.
  */
 export async function restorePlanned(options: RestorePlannedOptions): Promise<RestoreAroundReport> {
   const { inventory, isFixed, safeBump, receipt, ...rest } = options;
@@ -104,7 +105,8 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
-    // Only the first plan was checked for diverged deltas, and a plan with another full covers other revisions.
+    // If the plan starts from a different full snapshot than the original plan, check its deltas for diverged histories. Only the revisions
+    // of the original plan have been checked so far.
     if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
@@ -127,7 +129,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
       }
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
-      // A missing object need not be recorded, because the next listing shows that it is gone.
+      // Record the damage, unless the object is missing. The next listing shows a missing object anyway.
       if (error.code !== 'STORE_NOT_FOUND') {
         await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], signal);
       }
@@ -147,8 +149,8 @@ function bumpFor(
 }
 
 /**
- * Refuses a safe bump for only some of the members. The safe bump grows with time, so members that are restored separately would get
- * different revisions, and would stay inconsistent.
+ * Throws if a safe bump is requested for a restore that covers only some of the members. The safe bump grows with time, so members that are
+ * restored separately would get different revisions, and would stay inconsistent.
  */
 export function refusePartialBump(
   { by }: SafeBump,
@@ -181,7 +183,7 @@ function planWithout(
   try {
     return planRestore(inventory, { kind: 'revision', revision, timeline }, { exclude });
   } catch (error) {
-    // A plan existed before the damage: report the damage, because it is the cause.
+    // The revision was restorable until the damage was found. So report the damage, not the planner's error that follows from it.
     if (isEtcdOpsError(error) && PLAN_CODES.includes(error.code)) {
       throw withAlternative(damage, inventory, exclude, timeline);
     }
@@ -204,7 +206,8 @@ function withAlternative(
 }
 
 /**
- * Returns the objects of the timeline that the plan does not read, nearest to its revision first. They may contain the TTLs of its leases.
+ * Returns the timeline's objects that are not part of the plan, with those nearest to the restored revision first. They may contain the
+ * TTLs of the restored leases.
  */
 function leaseHintsFor(
   plan: RestorePlan,

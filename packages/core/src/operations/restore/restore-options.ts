@@ -33,7 +33,7 @@ export interface RestoreMember {
 export interface RestoredStore {
   /** The id of the new cluster. */
   clusterId: bigint;
-  /** TTL in seconds by lease; undefined: leases were dropped. */
+  /** Maps each lease ID to its TTL in seconds. It is undefined if the restore drops all leases. */
   leases: ReadonlyMap<bigint, number> | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface RestoreOptions {
   quotaBackendBytes?: number | undefined;
   /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */
   identities?: Identities | undefined;
-  /** The members whose directories are created here; the others are restored on their own hosts. */
+  /** The members whose directories this restore creates. The other members are restored on their own hosts. */
   dataDirs: readonly RestoreMember[];
   /** All members of the new cluster. The list must be the same on every host. */
   initialCluster: readonly MemberSpec[];
@@ -64,11 +64,11 @@ export interface RestoreOptions {
   raftTerm?: number | undefined;
   /** The etcd version that will start from the directories; default: the one that made the full snapshot. */
   target?: EtcdTarget | undefined;
-  /** TTL of a lease that a key needs and whose TTL is unknown; default: 60. */
+  /** The TTL to assume for a lease that is attached to a key, but whose real TTL is unknown. The default is 60 seconds. */
   leaseUnknownTtlSeconds?: number;
   /** Deltas that may contain the TTLs of otherwise unknown leases. Only their lease records are read, and only if needed. */
   leaseDeltas?: readonly DeltaEntry[];
-  /** Lease objects outside the plan, for the same purpose. */
+  /** Lease objects outside the plan that may contain the TTLs of otherwise unknown leases. */
   leaseObjects?: readonly LeaseEntry[];
   /**
    * How leases are restored:
@@ -110,9 +110,15 @@ export interface RestoreOptions {
   isLayered?: boolean | undefined;
   /** A full snapshot that was already fetched. If it is a copy, it must be on the same file system as the first data directory. */
   unpacked?: UnpackedFull | undefined;
-  /** Called with the local full snapshot under an overlay before rows are appended, if the database keeps all rows of that snapshot. */
+  /**
+   * Called with the local full snapshot that an overlay is based on, before any rows are appended. It is called only if the database keeps
+   * all rows of that snapshot.
+   */
   onLower?: ((lower: LowerFile) => void) | undefined;
-  /** The receipt to write. Its ID identifies this restore for `isBeingRestored` and `finishKilledRestore`. */
+  /**
+   * The receipt to write into the directories. It records the ID and result of this restore for `isBeingRestored` and
+   * `finishKilledRestore`.
+   */
   receipt?: WantedReceipt<BuiltReport> | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: (phase: RestorePhase, bytesDone: number, bytesTotal: number) => void;
@@ -151,7 +157,7 @@ export interface RestoreReport {
   warnings: Warning[];
 }
 
-/** The part of the report that is known before the directories are published. */
+/** The part of the report that is known before the directories are moved to their final paths. */
 export type BuiltReport = Omit<RestoreReport, 'phaseMs'>;
 
 /** Options with defaults and derived values. */
@@ -179,8 +185,8 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
 }
 
 /**
- * Validates the options of a restore and fills in the defaults.
- * @throws EtcdOpsError USAGE naming what is wrong. Resolves links, and changes no file.
+ * Validates the options of a restore and fills in the defaults. It resolves symbolic links, but changes no file.
+ * @throws EtcdOpsError USAGE naming what is wrong.
  */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = options.membership ?? computeMembership(options.initialCluster, options.token);

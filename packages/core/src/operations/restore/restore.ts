@@ -32,9 +32,9 @@ import { rewriteRows } from './rewrite-rows.ts';
 import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
 
 /**
- * Restores a plan into data directories that etcd can start from. No etcd is needed, because the rows are appended directly to the database
- * file. Each directory appears only when it is complete and synced to disk, and a target that contains data is refused. A restore needs
- * about 100 MB of memory. If it drops history, each live key takes its length plus 60 bytes in addition.
+ * Runs a restore plan, and writes data directories that etcd can start from. No etcd is needed, because the rows are appended directly to
+ * the database file. Each directory appears only when it is complete and synced to disk, and a target that contains data is refused. A
+ * restore needs about 100 MB of memory. If it drops history, it needs additional memory for each live key: the key's length plus 60 bytes.
  *
  * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
  * must not be used: plan again without it (`restorePlanned` does).
@@ -196,7 +196,8 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
 
 /**
  * Removes the full snapshot's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. etcd raises
- * the alarm again if needed. It is kept if the quota is only assumed and the restore compacted nothing, because it may then still apply.
+ * the alarm again if needed. The alarm is kept if the real quota is unknown and the restore compacted nothing, because the database may
+ * then still be too large.
  */
 function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;

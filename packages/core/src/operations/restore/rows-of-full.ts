@@ -18,7 +18,9 @@ interface FullOptions {
 /** The temporary disk space for full snapshots that are unpacked in advance. A larger snapshot is unpacked on its own. */
 const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Yields the rows of each full snapshot, oldest first. They can be read until the next full snapshot is requested. */
+/**
+ * Yields the rows of each full snapshot, oldest first. The rows of one snapshot can be read only until the next full snapshot is requested.
+ */
 export async function* rowsOfFulls(
   store: ObjectStore,
   fulls: readonly FullEntry[],

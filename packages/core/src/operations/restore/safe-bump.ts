@@ -12,7 +12,10 @@ export interface SafeBumpOptions {
   lagMsMin?: number | undefined;
 }
 
-/** A revision bump that is large enough that no watcher can be ahead of the new revision, with the figures behind it. */
+/**
+ * A revision bump, with the figures from which it was computed. It is large enough that no watcher of the old cluster can be ahead of the
+ * new revision.
+ */
 export interface SafeBump {
   /** Value for `bumpRevision`. */
   by: number;
@@ -24,7 +27,7 @@ export interface SafeBump {
   highestCapturedMs: number | undefined;
   /** Assumed rate, in revisions per second. */
   ratePerSecond: number;
-  /** True if the highest write rate in the backups does not exceed the rate that is assumed for every cluster. */
+  /** True if `ratePerSecond` is the default `RATE_ASSUMED`, because the backups show no higher write rate. */
   rateIsAssumed: boolean;
   /** How long the cluster may have kept running after the last captured change. */
   lagMs: number;
@@ -34,19 +37,19 @@ export interface SafeBump {
 
 const LAG_MS_MIN = 60_000;
 /**
- * The assumed write rate, which is more than etcd reaches on common hardware. The cluster may have written faster after the last backup
- * than before, and skipping revisions costs nothing. A watcher that does not notice that its state is invalid can break the cluster
- * (etcd#16028).
+ * The default write rate in revisions per second, which is more than etcd reaches on common hardware. It is high on purpose, because the
+ * cluster may have written faster after the last backup than before. Skipping too many revisions costs nothing, but skipping too few can
+ * break the cluster: a watcher may not notice that its cached state is invalid (etcd#16028).
  */
 const RATE_ASSUMED = 50_000;
 /**
- * The upper limit for the write rate, which no etcd reaches. Object names that imply more are caused by clock skew, or by catching up on
- * many changes at once.
+ * The upper limit for the estimated write rate, which no etcd reaches. The times in object names can suggest a higher rate, but only
+ * because of clock skew, or because a daemon caught up on many changes at once.
  */
 const RATE_TOP = 1_000_000;
 const SECOND_MS = 1000;
 const SAFETY_FACTOR = 2;
-/** A round number is easy to recognise in a log. */
+/** The bumped revision is rounded up to a multiple of this number, so that it is easy to recognise in a log. */
 const ROUND_TO = 1000;
 const TOP = Number.MAX_SAFE_INTEGER - ROUND_TO;
 
@@ -74,7 +77,7 @@ export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): Sa
   const densest = inventory.timelines.reduce((most, found, at) => Math.max(most, densestSecond(found, points[at]!)), 0);
   const rateIsAssumed = densest <= RATE_ASSUMED;
   const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(densest, RATE_TOP);
-  // This is the fallback if no observation time is known: the cluster was last observed before the newest full snapshot was created.
+  // If the backups record no capture time, assume that the last change was captured one day before the newest full snapshot was created.
   const madeMs = latestOf(inventory.timelines.flatMap(({ fulls }) => fulls.map(reachedMsOf)));
   const unseenMs = DAY_MS + (madeMs === 0 ? 0 : Math.max(0, options.nowMs - madeMs));
   const lagMs = Math.max(options.lagMsMin ?? LAG_MS_MIN, latestMs === 0 ? unseenMs : options.nowMs - latestMs);
@@ -115,15 +118,18 @@ function pointsOf(timeline: TimelineInventory): Point[] {
 }
 
 /**
- * Returns when the cluster was observed at this full snapshot, or 0 if that is unknown. Another tool's full snapshot may carry the time of
- * a later compaction.
+ * Returns the time at which the cluster had the revision of this full snapshot, or 0 if that is unknown. The time of an imported snapshot
+ * is unreliable, because the other tool may have recorded the time of a later compaction.
  */
 function observedAtMs(full: FullEntry): number {
   const isObserved = isOfCluster(full) || full.manifest.seenAt !== undefined;
   return isObserved ? (seenMsOf(full) ?? 0) : 0;
 }
 
-/** Returns the start of a timeline, if its time is reliable. The start time of an imported timeline comes from its files. */
+/**
+ * Returns the first revision and the start time of a timeline, if that time is reliable. It is not reliable for an imported timeline, where
+ * it comes from the imported files.
+ */
 function beginOf({ record, fulls }: TimelineInventory): Point[] {
   const isCaptured = fulls.every(({ manifest }) => manifest.cause !== 'import');
   return record === undefined || !isCaptured
@@ -136,8 +142,9 @@ function latestOf(timesMs: readonly number[]): number {
 }
 
 /**
- * Returns the revisions of damaged and incomplete objects, because they still show that the cluster reached those revisions. The time of
- * such a full snapshot is unknown, because only its manifest shows whether it was derived from other backups.
+ * Returns the revisions of damaged and incomplete objects, because they still show that the cluster reached those revisions. The time in
+ * the name of such a full snapshot is not used. The snapshot may have been built later from other backups, and only its manifest would show
+ * that.
  */
 function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
   return [...incomplete, ...damaged].flatMap(({ key }): Point[] => {
@@ -161,8 +168,8 @@ function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Po
   }
   let most = 0;
   for (let from = 1, to = 1; from < known.length; from++) {
-    // Consider the second that starts at the last revision of `from`. It covers all objects up to the first one that is at least a second
-    // later.
+    // Count the revisions in the second that starts at the last revision of `from`. Every object may fall into that second, up to and
+    // including the first object that is at least a second later.
     to = Math.max(to, from);
     while (to + 1 < known.length && known[to]!.timeMs < known[from]!.timeMs + SECOND_MS) to++;
     most = Math.max(most, known[to]!.revision - known[from - 1]!.revision);

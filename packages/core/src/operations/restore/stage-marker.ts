@@ -8,21 +8,29 @@ import { keepTouched } from '../../base/keep-touched.ts';
 import { tryReadJson } from '../../base/lenient-json.ts';
 import { placeOfPids, processStart } from '../../base/process-start.ts';
 
-/** A restore builds its result in a working directory (`work` below). This file in it names the process that owns the directory. */
+/**
+ * The name of the marker file, which identifies the process that owns a working directory. A restore builds its result in such a directory
+ * (`work` below).
+ */
 export const MARKER = 'etcd-ops-restore.json';
 
 /** Heartbeat interval of a running restore. */
 const HEARTBEAT_MS = 2_000;
-/** A restore without a heartbeat for this long counts as dead: several intervals, plus time for a slow disk that blocks the process. */
+/**
+ * A restore counts as dead if it has written no heartbeat for this long. The time allows for several heartbeat intervals, and for a slow
+ * disk that blocks the process.
+ */
 const SILENCE_MS = 15_000;
 const POLLS = 30;
-/** The last heartbeat of each restore that was found to be dead. Unless it has a newer heartbeat, it need not be checked again. */
+/**
+ * The last heartbeat of each restore that was found to be dead. Such a restore is checked again only if it has written a newer heartbeat.
+ */
 const deadHeartbeats = new Map<string, number>();
 
-/** Content of the marker in a working directory: the owner, and the facts added by `note`. */
+/** The content of the marker file in a working directory. It identifies the owning process, and has the data that `Claim.note` added. */
 export interface StageMarker {
   tool: 'etcd-ops';
-  /** Id of this claim. */
+  /** The ID of the `Claim` that wrote the marker. */
   id: string;
   host: string;
   /** The PID namespace in which `pid` is valid. */
@@ -55,12 +63,15 @@ export class Claim implements Disposable {
     this.#request = request;
   }
 
-  /** Names of the claim's files. */
+  /** The names of the files that this claim creates in the working directory. */
   get names(): string[] {
     return [MARKER, heartbeatFileName(this.id)];
   }
 
-  /** Takes ownership and starts the heartbeat. `note` keeps the previous owner's facts until they have been handled. */
+  /**
+   * Takes ownership of the directory and starts the heartbeat. Pass the previous owner's recovery data as `note`, so that it stays in the
+   * marker until it has been acted on.
+   */
   async take(note?: StageMarker['note']): Promise<void> {
     const beat = join(this.#work, heartbeatFileName(this.id));
     await writeFile(beat, '');
@@ -68,7 +79,7 @@ export class Claim implements Disposable {
     this.#heartbeat = keepTouched(beat, HEARTBEAT_MS);
   }
 
-  /** Writes the marker, with facts that a later run needs if this one is killed. */
+  /** Writes the marker file. `note` is recovery data that a later restore needs if this process is killed. */
   async note(note?: StageMarker['note']): Promise<void> {
     const marker: StageMarker = {
       tool: 'etcd-ops',
@@ -103,8 +114,8 @@ export class Claim implements Disposable {
 
 /**
  * Returns whether the marker belongs to another process that is still running. A process on another host or in another container cannot be
- * checked directly, so its heartbeat is watched for `silenceMs`. File times are compared only with each other, because the clocks may
- * differ.
+ * checked directly, so its heartbeat is watched for `silenceMs`. The heartbeat's file times are compared only with each other, and not with
+ * the local clock, because the clocks of hosts may differ.
  */
 export async function isAtWork(
   work: string,
@@ -114,7 +125,7 @@ export async function isAtWork(
   const { id, host, pid, processStart: start } = marker;
   if (pid === undefined) return false;
   const here = placeOfPids();
-  // Markers of older versions have no `place`.
+  // Markers from older versions do not record the PID namespace (`place`). If the host name matches, assume the namespace of this process.
   const place = marker.place ?? (host === hostname() ? here : '');
   if (place === here && here !== '' && start !== undefined) return pid !== process.pid && processStart(pid) === start;
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
@@ -122,7 +133,8 @@ export async function isAtWork(
   if (before === undefined || deadHeartbeats.get(id ?? work) === before) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
-    // A heartbeat file that disappeared was removed by a running restore.
+    // Any change means that the restore is running. That includes a heartbeat file that has disappeared, because only a running restore
+    // removes it.
     if ((await touchedAt(path)) !== before) return true;
   }
   deadHeartbeats.set(id ?? work, before);

@@ -19,7 +19,8 @@ export async function remainsAt(
 ): Promise<Partial<StageMarker> | 'foreign' | undefined> {
   const entries = await namesIn(work);
   if (entries === undefined) return undefined;
-  // The restore was killed before it wrote the marker, or after it removed it.
+  // There is no marker. The directory may still belong to a restore that was killed before it wrote the marker, or after it removed the
+  // marker.
   const isOurs = entries !== 'no directory' && entries.every((name) => name.startsWith(MARKER) || OWN_NAME.test(name));
   if (!isOurs && !entries.includes(MARKER)) return 'foreign';
   const marker = await readMarker(work);
@@ -31,7 +32,7 @@ export async function remainsAt(
 
 /**
  * Empties a working directory for its new owner. Each entry is renamed before it is deleted. If the previous process resumes, it therefore
- * finds its content either complete or missing, and cannot publish a partial result.
+ * finds its content either complete or missing, and cannot move a partial result to the final path.
  */
 export async function clearRemains(work: string, kept: readonly string[]): Promise<void> {
   for (const name of await readdir(work)) {
@@ -48,8 +49,9 @@ export async function clearRemains(work: string, kept: readonly string[]): Promi
 }
 
 /**
- * Claims the leftovers of a killed restore before clearing them: if that restore resumes meanwhile, it finds that it has lost its claim.
- * `left` is the killed restore's marker. `onStale` lets the caller clean up what that restore left outside of this directory.
+ * Takes ownership of a killed restore's working directory, and then empties it. Ownership comes first, so that the killed restore notices
+ * the takeover if it resumes. `left` is the killed restore's marker. `onStale` lets the caller clean up what that restore left outside this
+ * directory.
  */
 export async function inheritRemains(
   work: string,

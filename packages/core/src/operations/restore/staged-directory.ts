@@ -9,7 +9,7 @@ import { Claim, isAtWork, readMarker, type StageMarker } from './stage-marker.ts
 import { clearRemains, inheritRemains, occupied, remainsAt, removeRemains } from './stage-remains.ts';
 
 const CONTENT = 'content';
-/** Targets in use by restores of this process. */
+/** The target directories that restores in this process are currently using. */
 const activeTargets = new Set<string>();
 
 interface PrepareOptions {
@@ -25,7 +25,8 @@ interface PrepareOptions {
  *
  * - A missing target is built in `<target>.part` and renamed. An existing empty target, such as a mounted volume, is kept: its content is
  *   built in `<target>/.etcd-ops.part`, and the only entry of `content` is renamed into the target.
- * - A working directory that a killed restore left behind is deleted. One that is in use, or that no restore created, is refused.
+ * - A working directory that a killed restore left behind is deleted. If the working directory is in use, or was not created by a restore,
+ *   the new restore is refused.
  * - Each restore builds under a unique name. If a restore that appeared dead resumes, it therefore finds nothing to write to, and cannot
  *   delete what another restore is building.
  */
@@ -64,7 +65,8 @@ export class StagedDirectory {
     let stage: StagedDirectory | undefined;
     try {
       const inside = await isEmptyDirectory(target);
-      // A killed restore may have left its working directory next to the target, from before the target was created or mounted.
+      // Delete any working directory that a killed restore left next to the target. It would date from before the target was created or
+      // mounted.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
       const claim = new Claim(workOf(target, inside), request);
       stage = new StagedDirectory(target, inside, contentOf(claim), inside ? [] : await makeParents(target));
@@ -106,7 +108,10 @@ export class StagedDirectory {
     return undefined;
   }
 
-  /** Takes over the directory of a killed restore. If that restore is still running after all, it detects that it has lost its claim. */
+  /**
+   * Takes over the directory of a killed restore. If that restore is still running after all, it notices that it does not own the directory
+   * any more.
+   */
   async takeOver(request: string): Promise<void> {
     const { note } = await readMarker(this.#work);
     const claim = new Claim(this.#work, request);
@@ -114,17 +119,17 @@ export class StagedDirectory {
     this.#claim = claim;
     const left = this.content;
     this.#content = contentOf(claim);
-    // The content is missing if the killed restore had already published it.
+    // The content is missing if the killed restore had already moved it to the target.
     if ((await entryType(left)) !== undefined) await rename(left, this.content);
     await clearRemains(this.#work, [...claim.names, this.#content]);
   }
 
-  /** Stops working here and leaves everything in place for the next restore. */
+  /** Stops using the working directory without deleting anything, so that the next restore finds it as it is. */
   leave(): void {
     this.#claim?.[Symbol.dispose]();
   }
 
-  /** Stores facts that a later run needs if this one is killed. */
+  /** Stores recovery data in the marker file, for a later restore to use if this process is killed. */
   async note(note?: StageMarker['note']): Promise<void> {
     await this.refuseIfLost();
     await this.#claim?.note(note);
@@ -148,7 +153,7 @@ export class StagedDirectory {
       from = join(this.content, entries[0]!);
       to = join(this.target, entries[0]!);
     }
-    // rename(2) would replace a file, or an empty directory, that another process has created.
+    // Check that the target is still absent, because rename(2) would replace a file or an empty directory that another process has created.
     if ((await entryType(to)) !== undefined) {
       throw occupied(this.target, `another process created ${basename(to)} during the restore`);
     }
@@ -157,11 +162,14 @@ export class StagedDirectory {
     await syncDirectory(dirname(to));
   }
 
-  /** Deletes the working directory. After `publish`, the target remains. Before `publish`, nothing remains. */
+  /**
+   * Deletes the working directory. If `publish` has moved the content to the target, the target stays. Otherwise the content is deleted
+   * too.
+   */
   async close(): Promise<void> {
     try {
       await rm(this.content, { recursive: true, force: true });
-      // Keep the heartbeat until here; otherwise another restore could start meanwhile.
+      // Release the directory only now. If the heartbeat stopped earlier, another restore could start during the cleanup.
       await this.#claim?.release();
       if (this.#published === undefined) {
         for (const parent of this.#madeParents) await rmdir(parent).catch(() => undefined);
@@ -173,7 +181,7 @@ export class StagedDirectory {
     }
   }
 
-  /** Removes the staged files, even if they were already published. */
+  /** Deletes the restored files, even if they were already moved to the target. */
   async discard(): Promise<void> {
     try {
       if (this.#published !== undefined && !(await this.isLost())) {
@@ -185,7 +193,10 @@ export class StagedDirectory {
     }
   }
 
-  /** @throws EtcdOpsError TARGET_OCCUPIED when `isLost`. */
+  /**
+   * @throws EtcdOpsError TARGET_OCCUPIED if another restore has taken over the directory.
+   * @throws EtcdOpsError TARGET_OCCUPIED when `isLost`.
+   */
   async refuseIfLost(): Promise<void> {
     if (await this.isLost()) {
       throw occupied(this.target, 'this restore was unresponsive, so another restore took over its directory');
@@ -223,7 +234,8 @@ function workOf(target: string, inside: boolean): string {
 }
 
 /**
- * Checks a member's directories for a plan, by the same rules as a restore, without changing anything.
+ * Checks that a member's directories can be restored into, without changing anything. It is used while planning, and applies the same rules
+ * as the restore itself.
  * @throws EtcdOpsError if a path is not a directory, or is not empty.
  */
 export async function refuseOccupiedMember({
@@ -234,7 +246,8 @@ export async function refuseOccupiedMember({
   walDir?: string | undefined;
 }): Promise<void> {
   await isEmptyDirectory(dataDir);
-  // A killed restore may have published its WAL directory, which the next restore deletes.
+  // A killed restore may already have moved its WAL directory to the final path. That is not an error, because the next restore deletes
+  // that WAL.
   const wasBegun = [true, false].some((inside) => existsSync(workOf(dataDir, inside)));
   if (walDir !== undefined && !wasBegun) await isEmptyDirectory(walDir);
 }

@@ -29,8 +29,8 @@ interface Place {
 }
 
 /**
- * Refuses two directories that are the same or nested. A nested directory would be published together with the outer one, or would block
- * it.
+ * Throws if two directories are the same, or if one is inside the other. An inner directory would be moved when the restore renames the
+ * outer one, or would make that rename fail.
  */
 function refuseOverlap(one: Place, other: Place): void {
   if (one.given === other.given) {
@@ -72,7 +72,7 @@ function refuseInRepository({ given, real }: Place, root: string, cluster: strin
   });
 }
 
-/** Finds the bucket of a local store from the path of one of its objects. */
+/** Derives the root directory of a local store from the path of one of its objects. */
 function rootOf(store: Pick<ObjectStore, 'localPath'>, key: string): string | undefined {
   const path = store.localPath?.(key);
   if (path === undefined || !path.endsWith(`${sep}${key}`)) return undefined;
@@ -87,7 +87,7 @@ function realPlace(path: string): string {
       return join(realpathSync(at), ...missing.toReversed());
     } catch (error) {
       if (dirname(at) === at) throw error;
-      // If the path cannot be read, it is refused or created later, when the directory is prepared.
+      // Errors are not reported here. When the restore prepares the directory, it either creates the path or reports the error.
       missing.push(basename(at));
     }
   }

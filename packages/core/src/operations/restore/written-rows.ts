@@ -53,7 +53,7 @@ export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | un
 /** Checks that the rows reach the planned revision, appends the row of a revision bump if there is one, and completes the bucket. */
 export function finishRows(edge: RightEdge, { lastRevision }: AppendedDeltas, { options, settings }: RowsJob): void {
   if (lastRevision !== options.plan.revision) throw endsEarly(lastRevision, options.plan.revision);
-  // Source: etcdutl/snapshot/v3_snapshot.go, modifyLatestRevision: a row without a value.
+  // A revision bump writes a row without a value, as etcdutl does. Source: modifyLatestRevision in etcdutl/snapshot/v3_snapshot.go.
   if (settings.bumpedRevision !== undefined) edge.append(encodeRevisionKey(settings.bumpedRevision), Buffer.alloc(0));
   edge.finish();
 }

@@ -14,16 +14,16 @@ import type { RetentionDecision } from './retention-decision.ts';
 import { removeObjects, type RefusedRemoval, type RemovedObjects } from './remove-objects.ts';
 import { liveHolds, stageRemoval } from './stage-removal.ts';
 
-/** Holds and pins are read again after this many removals. */
+/** Garbage collection checks for new holds and pins each time it has deleted this many objects. */
 const REMOVALS_BETWEEN_CHECKS = 200;
 /**
- * Garbage collection stops deleting expired pins, holds and marks after this many refusals. Object locks expire oldest first, so the
- * remaining records are locked too.
+ * Garbage collection stops deleting expired pins, holds and marks after this many refusals. The records are deleted oldest first, and
+ * object locks expire in that order, so the remaining records would be locked too.
  */
 const STAYING_RECORDS_MAX = 5;
 /**
- * Matches the errors of a store that is out of space. There is no common error code: MinIO and Ceph mention a quota, and file systems give
- * their own code.
+ * Matches the errors of a store that is out of space. There is no common error code: MinIO and Ceph mention a quota, and file systems
+ * return ENOSPC or EDQUOT.
  */
 const NO_ROOM = /quota|storage ?full|insufficient ?(storage|capacity)|ENOSPC|EDQUOT/i;
 
@@ -46,7 +46,10 @@ export interface CollectionReport {
 export interface ApplyCollectionOptions extends CollectionOptions {
   /** Called when all objects of a decision are gone. */
   onRemoved?: (decision: RetentionDecision) => void;
-  /** Deletes the leftovers of killed processes, and returns their number. The default is the store's own function. */
+  /**
+   * Deletes the temporary files and incomplete uploads of killed processes, and returns their number. By default, the store's built-in
+   * cleanup is used.
+   */
   sweep?: () => Promise<number>;
 }
 
@@ -84,7 +87,8 @@ export async function applyCollection(
     await removeDue(collection, { ...options, needsNoMark: refusal !== undefined && options.graceMs === 0 }, report);
   }
   if (refusal !== undefined) await finishInFullStore(refusal, collection, options, report);
-  // Read the clock before the records: a record renewed in the meantime must not look expired.
+  // Take the time before reading the pins and holds. With a later time, a record that was renewed after it was read could appear to have
+  // expired.
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
   await tidyMarks(collection, records, options, report);
@@ -98,7 +102,7 @@ export async function applyCollection(
 }
 
 async function recordPromise({ inventory, losses, promise }: Collection, options: CollectionOptions): Promise<void> {
-  // Record nothing for an empty repository, because its directory may be the mount point of a missing disk.
+  // Do not record a restorable range in an empty repository. The directory may be the mount point of a disk that is not mounted.
   if (losses.left.length === 0) return;
   const nowMs = options.now();
   await writePromise(
@@ -118,8 +122,8 @@ async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | un
 }
 
 /**
- * Finishes a run in a store that was out of space. It retries recording the restorable range after the deletions, and fails if requested
- * work was left undone.
+ * Finishes garbage collection in a store that was out of space. The deletions may have freed space, so this tries again to record the
+ * restorable range. It throws if some of the requested work could not be done.
  */
 async function finishInFullStore(
   refusal: EtcdOpsError,
@@ -128,7 +132,8 @@ async function finishInFullStore(
   { marked, removed }: CollectionReport,
 ): Promise<void> {
   const { inventory } = collection;
-  // A store may take minutes to notice the freed space. The previously recorded range would then make the deleted backups look like a gap.
+  // The write can still fail, because a store may take minutes to notice the freed space. The old restorable range then stays recorded, and
+  // makes the deleted backups look like a gap.
   if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
     if (options.acceptsLosses === true) throw refusal;
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
@@ -207,7 +212,10 @@ async function removeDue(
   }
 }
 
-/** Updates the marks to match the plan: unmarks objects that are gone or are now kept, and records refused removals. */
+/**
+ * Updates the deletion marks to match the plan. It unmarks objects that were deleted or that the policy keeps again, and records the
+ * deletions that the store refused.
+ */
 async function tidyMarks(
   { plan }: Collection,
   records: RetentionRecords,
@@ -229,8 +237,8 @@ async function tidyMarks(
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
-    // A mark may still list deleted objects, because the listing shows that they are gone. It must be rewritten only if it lists an object
-    // that is kept.
+    // Rewrite a mark only if it lists an object that is kept. It may go on listing deleted objects, because the store's listing shows that
+    // they are gone.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
     const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
@@ -251,8 +259,8 @@ async function tidyMarks(
 }
 
 /**
- * Finds expired and removed pins, and expired holds. It uses freshly read records, because the deletions may have taken longer than the TTL
- * of a hold.
+ * Returns the expired holds, and the pins that have expired or were removed. The records must be freshly read, because a hold may have been
+ * renewed while garbage collection was deleting objects.
  */
 function expiredRecords(
   records: RetentionRecords,

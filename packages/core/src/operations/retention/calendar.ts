@@ -19,12 +19,13 @@ export class Calendar {
   /** Returns the sequence number of the calendar period that contains this time. */
   numberOf(timeMs: number, period: CalendarPeriod): number {
     const offsetMs = this.#offsets(timeMs);
-    // The hour that repeats at the end of daylight saving time counts as two hours, so only the fractional part of the offset matters.
+    // Only the part of the UTC offset below one hour is applied. The hour that repeats at the end of daylight saving time therefore counts
+    // as two separate hours.
     if (period === 'hour') return Math.floor((timeMs + (offsetMs % HOUR_MS)) / HOUR_MS);
     const localMs = timeMs + offsetMs;
     const day = Math.floor(localMs / DAY_MS);
     if (period === 'day') return day;
-    // The epoch was a Thursday.
+    // Adding 3 makes weeks begin on Monday, because 1 January 1970 was a Thursday.
     if (period === 'week') return Math.floor((day + 3) / 7);
     const local = new Date(localMs);
     return period === 'month' ? local.getUTCFullYear() * 12 + local.getUTCMonth() : local.getUTCFullYear();
@@ -41,7 +42,8 @@ function isTimeZone(timeZone: string): boolean {
 }
 
 /**
- * Returns a function that gives the time zone's offset from UTC in milliseconds. The lookup is slow, so it is done only twice for each day.
+ * Returns a function that gives the time zone's offset from UTC in milliseconds. Looking up an offset is slow, so it is normally done only
+ * for the start and the end of each day.
  */
 function offsetsOf(timeZone: string): (timeMs: number) => number {
   if (!isTimeZone(timeZone)) {

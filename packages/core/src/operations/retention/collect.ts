@@ -36,11 +36,11 @@ export interface CollectionOptions {
   store: ObjectStore;
   cluster: string;
   policy: RetentionPolicy;
-  /** See `RetentionOptions`. */
+  /** The grace period for incomplete and unusable objects. See `RetentionOptions`. */
   orphanGraceMs: number;
   /** Time between marking an object and removing it. */
   graceMs: number;
-  /** Accepts the current gaps, by removing the lost revisions from the recorded restorable range. */
+  /** If true, the existing gaps are accepted as permanent: the lost revisions are removed from the recorded restorable range. */
   acceptsLosses?: boolean | undefined;
   /** Milliseconds since the epoch. */
   now: () => number;
@@ -83,7 +83,10 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
   return { inventory, plan, stage, losses: lossesOf(inventory, plan.remove), releasedPins };
 }
 
-/** Returns the objects that a full snapshot may need once its manifest can be read again. */
+/**
+ * Returns the objects to keep for full snapshots whose manifests are temporarily unreadable. Those snapshots may need the objects once
+ * their manifests can be read again.
+ */
 function neededByUnavailable(inventory: Inventory): Map<string, string> {
   const needed = unknownSpans(inventory).flatMap(({ timeline, from, to }) => {
     const { deltas = [], leases = [] } = inventory.timelines.find((one) => one.timeline === timeline) ?? {};

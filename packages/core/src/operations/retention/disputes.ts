@@ -1,7 +1,8 @@
 /**
- * Handles two hosts with diverged histories (`Dispute`). This happens when a daemon that backs up a different etcd (`rival`) has taken over
- * the repository from a `host` that is still running. Each history gets a pin, and an operator chooses one by removing the pin of the
- * other. The pin IDs are derived from the number of the rival's timeline, so a daemon can find them without a listing.
+ * Handles two hosts with diverged histories (`Dispute`). This happens when a second daemon (`rival`) takes over the repository while the
+ * original `host` is still running, and the two back up different etcd clusters. Each history gets a pin, and an operator chooses a history
+ * by removing the other history's pin. The pin IDs are derived from the number of the second daemon's timeline, so a daemon can find the
+ * pins without a listing.
  */
 import { createHash } from 'node:crypto';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
@@ -35,7 +36,10 @@ function pinId(side: Side, timeline: number): string {
   return retentionRecordId(timeline, disputePin(side, timeline));
 }
 
-/** Returns the diverged histories because of which the newest backups may not come from the real cluster, if there are any. */
+/**
+ * Returns the open conflict between two hosts with diverged histories, or undefined if there is none. During such a conflict, the newest
+ * backups may not come from the real cluster.
+ */
 export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
   const pins = (retention?.pins ?? []).map(({ record }) => record);
   const own = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
@@ -47,8 +51,8 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
 }
 
 /**
- * Returns the original host whose history diverged from this timeline, and whether an operator has chosen that host. If there is none, this
- * takes a single request.
+ * Returns the original host whose history diverged from this timeline, and whether an operator has chosen that host. If no such host
+ * exists, the function makes only one request to the store.
  * @throws EtcdOpsError STORE_...
  */
 export async function readClaimant(
@@ -67,8 +71,8 @@ export async function readClaimant(
 }
 
 /**
- * Pins both histories. `seen` is the last state that the original host saw, because later revisions of its timeline may come from the other
- * daemon. Returns false if no backup of the original host is left.
+ * Pins both histories. The original host's history is pinned at `seen`, the last state that this host captured. Later revisions of its
+ * timeline may come from the other daemon. Returns false if no backup of the original host is left.
  * @throws EtcdOpsError as `createPin` does.
  */
 export async function openDispute(
@@ -84,7 +88,7 @@ export async function openDispute(
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
   const common = { cluster, inventory, dispute, nowMs: Date.now() };
-  // The original host's pin is created last, because if it exists alone, it means that this host was chosen.
+  // Create the original host's pin last. If it existed without the other pin, readers would conclude that an operator has chosen this host.
   await createPin(store, {
     ...common,
     id: pinId('rival', timeline),
@@ -100,7 +104,10 @@ export async function openDispute(
   return true;
 }
 
-/** @throws EtcdOpsError STORE_... */
+/**
+ * Removes the pins of both histories.
+ * @throws EtcdOpsError STORE_...
+ */
 export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
   for (const side of ['host', 'rival'] as const) {
     await releasePin(store, cluster, pinId(side, timeline));
@@ -108,8 +115,8 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
 }
 
 /**
- * Ends the other daemon's timeline by starting a new, empty one. Otherwise, an etcd that has compacted that timeline's last revision would
- * continue it.
+ * Ends the other daemon's timeline by starting a new, empty one. Otherwise, backups of an etcd that has compacted the last revision of that
+ * timeline would be appended to it.
  * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(

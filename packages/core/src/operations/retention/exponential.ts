@@ -18,9 +18,10 @@ const WEEKLY_DAYS = 36;
  * - the five weeks that end yesterday: the last of each week;
  * - and the newest snapshot.
  *
- * Those weeks end yesterday, so their boundaries move every day, and the last snapshot of a week today is not the last one tomorrow. If the
- * original runs continuously, no snapshot therefore gets older than a week and a day. To keep a month of backups as intended, this function
- * also keeps the last snapshot of each calendar week. A snapshot between 35 and 36 days old may be kept a day longer than by the original.
+ * Those weeks end yesterday, so their boundaries move every day, and the last snapshot of a week today is not the last one tomorrow. As a
+ * result, etcd-backup-restore keeps no snapshot for longer than eight days if it runs continuously. To keep a month of backups as intended,
+ * this function also keeps the last snapshot of each calendar week. A snapshot between 35 and 36 days old may be kept a day longer than
+ * etcd-backup-restore would keep it.
  *
  * @param timesMs The times at which the snapshots were taken, in ascending order.
  * @returns the indexes of the snapshots to keep.
@@ -38,7 +39,7 @@ export function exponentialKeeps(timesMs: readonly number[], nowMs: number): Set
     const age = endOfDayMs - timeMs;
     const isLastOf = (period: (ms: number) => number): boolean => period(timeMs) !== period(newerMs);
     const isLastOfCalendarWeek = isLastOf((ms) => calendar.numberOf(ms, 'week'));
-    // Ages are counted back from the end of a period: a full snapshot exactly one day old at midnight belongs to yesterday.
+    // Ages are counted back from midnight at the end of today. A snapshot whose age is exactly one day is on the boundary between two days.
     if (age <= DAY_MS) {
       if (hourOf(timeMs) === hourOf(nowMs) || isLastOf(hourOf)) kept.add(index);
     } else if (age <= DAILY_DAYS * DAY_MS) {

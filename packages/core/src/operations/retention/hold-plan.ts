@@ -13,7 +13,7 @@ export interface HoldPlanOptions {
   plan: RestorePlan;
   /** The purpose of the hold, such as `restore`. It is shown to users. */
   purpose: string;
-  /** Keys that the plan must avoid. */
+  /** The keys of the objects that the plan must not use. */
   exclude: ReadonlySet<string>;
   /** True if exactly this full snapshot was requested, so that no other plan is possible. */
   isFixed: boolean;
@@ -21,8 +21,8 @@ export interface HoldPlanOptions {
 }
 
 /**
- * Protects the objects of a restore plan from garbage collection, with a hold in the store. Dispose the result after reading.
- * As a fallback, it chooses other objects for the same revision if retention has marked some for removal since the inventory was read.
+ * Protects the objects of a restore plan from garbage collection, with a hold in the store. Dispose the result after reading. If some of
+ * the objects were marked for deletion after the inventory was read, this function plans the same revision with other objects.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function holdPlan(

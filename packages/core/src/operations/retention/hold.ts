@@ -8,7 +8,9 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /** TTL of a hold since its last renewal. */
 const TTL_MS = 300_000;
-/** Number of renewals per TTL, so that one may fail. */
+/**
+ * The number of times that a hold is renewed within its TTL. There are several renewals, so that the hold survives if one of them fails.
+ */
 const RENEWALS = 3;
 
 export interface HoldOptions {
@@ -29,10 +31,10 @@ export interface Hold extends AsyncDisposable {
 
 /**
  * Protects objects from garbage collection while they are being read, by writing a record (a hold) to the store. The hold is renewed until
- * it is disposed, and expires if the process dies. A read-only store cannot accept a hold, which is not an error.
+ * it is disposed, and expires if the process dies. If the store is read-only, no hold is written, and no error is thrown.
  *
- * Write the hold first, and then read the marks, for example by reading a new inventory. Garbage collection reads the holds after it has
- * written its marks, so at least one of the two sees the other.
+ * Write the hold first, and then read the deletion marks, for example by reading a new inventory. Garbage collection reads the holds after
+ * it has written its marks. So either the reader sees the mark, or garbage collection sees the hold.
  */
 export async function holdObjects(store: ObjectStore, options: HoldOptions): Promise<Hold> {
   const { cluster, purpose, chain, ttlMs = TTL_MS, now = Date.now } = options;

@@ -11,7 +11,7 @@ import { FORK_PIN_AGE_MS_MIN } from './superseded-pins.ts';
 
 export interface LastStateOptions {
   cluster: string;
-  /** The new timeline: the last restorable state of the timelines before it is kept. */
+  /** The number of the new timeline. The pin is placed on the last restorable state of the earlier timelines. */
   timeline: number;
   /** The start time of the new timeline. The pin's ID is derived from it, so that a repeated task creates the same pin. */
   beganMs: number;
@@ -58,7 +58,7 @@ export async function keepLastState(store: ObjectStore, options: LastStateOption
 
 /**
  * Pins the last restorable state before a restore that bumped the revision and therefore stayed in the same timeline. The pin gets an
- * expiry time instead of `endedBy`, because `endedBy` would make readers report that the timeline has lost its data.
+ * expiry time instead of `endedBy`, because a pin with `endedBy` would be reported as a sign that the cluster has lost its data.
  *
  * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.

@@ -8,7 +8,7 @@ import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls, type RetentionClock } from './wanted-fulls.ts';
 import { windowNeeds, type WindowNeed } from './window.ts';
 
-/** If no new backups arrive, the calendar rules stop advancing this long after the newest backup. */
+/** If no new backups arrive, the hourly, daily and other calendar rules treat time as stopped this long after the newest backup. */
 const CALENDAR_STOPS_MS = 86_400_000;
 
 /** What is kept of one timeline: its full snapshots with reasons, and the revisions whose deltas they need. */
@@ -24,8 +24,8 @@ export interface KeptChains {
 
 /**
  * Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need. A chain is a full snapshot
- * with the deltas that continue it. An interim full snapshot is an extra one that only shortens a long chain, so the policy does not count
- * it.
+ * with the deltas that continue it. An interim full snapshot is an extra snapshot that was taken only to shorten a long chain. It does not
+ * count towards the number of snapshots that the policy keeps.
  */
 export function keptChains(
   inventory: Inventory,
@@ -72,10 +72,13 @@ export function keptChains(
   );
 }
 
-/** The keys of the full snapshots that must stay, by reason. `wanted` maps those that the policy selects to the text of its rule. */
+/**
+ * The keys of the full snapshots that must be kept, grouped by reason. `wanted` maps each snapshot that the policy selects to a description
+ * of the rule that selects it.
+ */
 interface RequiredFulls {
   newest: string | undefined;
-  /** The newest full snapshot that no failed verification has contradicted. */
+  /** The newest full snapshot that has not failed a verification. */
   newestTrusted: string | undefined;
   /** The newest full snapshot that is not interim. */
   newestCounted: string | undefined;
@@ -85,8 +88,8 @@ interface RequiredFulls {
 }
 
 /**
- * Maps each full snapshot to the hosts whose newest files are stored with it. A host may be down for longer than the policy keeps full
- * snapshots.
+ * Maps each full snapshot to the hosts whose newest files are stored with it. Those snapshots are kept, because a host may be down for
+ * longer than the retention period and would otherwise lose its last files.
  */
 function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
   const newest = new Map(fulls.flatMap(({ key, hostFiles = [] }) => hostFiles.map(({ host }) => [host, key] as const)));
@@ -145,7 +148,7 @@ function keptOf(
 
 /**
  * Returns the chain that keeps a pinned revision restorable. It prefers the pin's own full snapshot, then the nearest one below the
- * revision, and finally a later one that a restore must truncate.
+ * revision, and finally a later snapshot, from which a restore must remove the newer revisions.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;

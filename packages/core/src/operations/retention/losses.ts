@@ -20,7 +20,7 @@ export function lossesOf(inventory: Inventory, removed: readonly RetentionDecisi
   return { lost: withTimes(subtract(before, left), inventory), left };
 }
 
-/** The earliest and the latest time known in each span; spans ascend by timeline, then by revision. */
+/** Adds the earliest and the latest known time to each range of revisions. The ranges must be sorted by timeline and then by revision. */
 function withTimes(spans: readonly Span[], inventory: Inventory): RestorableRange[] {
   const byTimeline = Map.groupBy(spans, ({ timeline }) => timeline);
   return inventory.timelines.flatMap(({ timeline, fulls, deltas }) => {

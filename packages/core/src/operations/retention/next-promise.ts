@@ -24,8 +24,8 @@ import { windowNeeds } from './window.ts';
  * | keep the last 4 | 10, 20, 30, 40 | from 10 on    | 10-40   | 10-19 |
  * | keep the last 3 | 20, 30, 40     | from 20 on    | 20-40   | none  |
  *
- * With four, the gap is reported until a fifth snapshot would have replaced the one at 10, or until an operator accepts the loss.
- * With three, garbage collection would have deleted those backups anyway.
+ * When four are kept, the gap is reported until a fifth snapshot would have replaced the one at 10, or until an operator accepts the loss.
+ * When three are kept, there is no gap, because garbage collection would have deleted those backups anyway.
  */
 export function nextPromise(
   inventory: Inventory,
@@ -50,24 +50,28 @@ export function nextPromise(
     from: full.revision,
     to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
   }));
-  // The window also needs earlier revisions, back to the full snapshot from which its first point in time is restored.
+  // The point-in-time window also needs revisions from before its start, back to the full snapshot from which its oldest point in time is
+  // restored.
   if (windowMs > 0 && lost.length > 0) {
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
     for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
-    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. It overlaps the window if the next timeline began
-    // inside the window.
+    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. Such a timeline overlaps the point-in-time window if
+    // the next timeline began inside the window.
     for (const { timeline, record } of inventory.timelines) {
       const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
       if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });
     }
   }
-  // A temporarily unreadable full snapshot is neither left nor lost, so its revisions stay in the recorded range.
+  // A temporarily unreadable full snapshot counts as neither restorable nor lost, so its revisions stay in the recorded range.
   const unknown = intersect(unknownSpans(inventory), inventory.promise?.record?.spans ?? []);
   return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, policySpans)], keptFulls);
 }
 
-/** Returns the full snapshots that the rules count, plus the recorded ones that are lost, in inventory order. */
+/**
+ * Returns the full snapshots to which the retention rules are applied, in inventory order. They include lost snapshots that are still in
+ * the recorded restorable range.
+ */
 function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]): PromiseRecord['fulls'] {
   const present = timelines
     .flatMap(({ fulls }) => fulls)

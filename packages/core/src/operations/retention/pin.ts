@@ -93,7 +93,8 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   await store.put(key, encodePin(record));
   try {
     await requireFreeName(store, options, id);
-    // A mark is deleted only after its objects. So an object is safe if it is not marked now and still exists afterwards.
+    // Read the deletion marks first, and then check that the objects exist. Garbage collection deletes a mark only after the marked
+    // objects. So an object that has no mark, and still exists afterwards, is not being deleted.
     const { marks } = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
     const markedNow = new Set(marks.flatMap(markedKeys));
     const countMarked = (one: RestorePlan): number => keysOf(one).filter((name) => markedNow.has(name)).length;
@@ -110,7 +111,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
 
 /**
  * Ensures that no other active pin has the same name. If two pins are created concurrently, at least one process sees the other's pin. The
- * later pin is then removed, and the process with the earlier pin waits for that.
+ * later pin is then removed, and the process that created the earlier pin waits until the later pin is gone.
  * @throws EtcdOpsError USAGE
  */
 export async function requireFreeName(
@@ -154,7 +155,8 @@ function keysOf({ full, deltas }: RestorePlan): string[] {
 }
 
 /**
- * Returns true if a fresh check finds all objects of a plan in the store. A long chain is not checked here, because a listing is cheaper.
+ * Returns true if all objects of a plan still exist in the store. For a long chain it returns false without checking, because listing the
+ * repository is cheaper than one request per object.
  */
 async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSignal | undefined): Promise<boolean> {
   const keys = [manifestKey(plan.full.key), ...keysOf(plan)];

@@ -31,13 +31,13 @@ export interface Cutoff {
   timeline: number;
   revision: number;
   /**
-   * The time, if the cutoff was specified as one. An older full snapshot of exactly this state is then replaced too, because it may be
-   * encrypted for a stolen key.
+   * The cutoff as a time, if the user specified it as a time. A full snapshot that has exactly the cutoff's revision but was created before
+   * this time is then replaced too, because its encryption key may have been stolen.
    */
   timeMs?: number | undefined;
   /**
-   * A restore to this time gives the state at the cutoff. The new full snapshot must record that, because the delta that recorded it is
-   * deleted.
+   * The time by which the cluster had reached the cutoff revision. The new full snapshot must record this time, because the delta that
+   * recorded it is deleted.
    */
   reachedByMs?: number | undefined;
 }
@@ -70,11 +70,12 @@ export async function planCutoff(
   const listed: ObjectInfo[] = [];
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
   const [records, nowMs] = [recordsOf(inventory), now()];
-  // A temporarily unreadable full snapshot may be the only one from which the cutoff or a pin can be restored.
+  // Check for temporarily unreadable full snapshots. Such a snapshot may be the only one from which the cutoff or a pin can be restored.
   for (const { timeline, revision } of [cutoff, ...livePins(records, nowMs).map(({ record }) => record)]) {
     requireAvailable(inventory, { kind: 'revision', timeline, revision });
   }
-  // An interrupted run may have removed only the manifest of a later full snapshot, whose other objects are then still marked.
+  // Collect the objects that are already marked for deletion. An interrupted run may have deleted only the manifest of a full snapshot
+  // after the cutoff, and left its other objects marked.
   const marked = new Set(records.marks.flatMap(markedKeys));
   const old = new Set(
     [
@@ -109,7 +110,10 @@ export function precedes({ timeline, revision }: Cutoff, cutoff: Cutoff): boolea
   return (timeline - cutoff.timeline || revision - cutoff.revision) < 0;
 }
 
-/** Returns whether the name of an object shows that it has data from before the cutoff. A change counts as part of the state before it. */
+/**
+ * Returns whether the name of an object shows that it has data from before the cutoff. A delta is judged by the revision just before its
+ * first change, so a delta that begins at the cutoff counts as older.
+ */
 export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
   const parsed = parseObjectKey(key);
   if (parsed?.kind === 'delta' || parsed?.kind === 'summary') {
@@ -143,8 +147,8 @@ function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
 }
 
 /**
- * Returns the objects that a pin protects from the cutoff. A pin of a later state keeps its full snapshot only if the replacement would
- * have different etcd users.
+ * Returns the objects that must not be deleted, despite the cutoff, because a pin needs them. A pin at or after the cutoff keeps its
+ * original full snapshot only if the snapshot that replaces it would have different etcd users.
  */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
   const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
@@ -164,8 +168,8 @@ function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): strin
 }
 
 /**
- * Decides for every listed object, so that damaged and incomplete backups are deleted too. The result is in the order that `removeObjects`
- * needs.
+ * Decides whether to keep or delete each object in the listing, including damaged and incomplete backups. The result is in the order that
+ * `removeObjects` needs.
  */
 function decide(
   { timelines, summaries = [] }: Inventory,
@@ -210,7 +214,8 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   const base = canRestore(own, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
     : undefined;
-  // A later full snapshot can restore the revision, but does not record its time.
+  // The cutoff may need a full snapshot of its own. A later full snapshot can restore the cutoff revision too, but does not record the time
+  // of that revision.
   const needsOwn = base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
   if (needsOwn) rebuild.unshift({ source: base, revision, compactAt: revision });
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
@@ -229,7 +234,7 @@ function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff
     ...source,
     key: '',
     revision,
-    // A rebuilt snapshot does not have the time of its source, and 0 means that the time is unknown.
+    // The time is set to 0, which means unknown, because a rebuilt snapshot does not inherit the time of its source.
     manifest: {
       ...source.manifest,
       compactRevision: compactAt,

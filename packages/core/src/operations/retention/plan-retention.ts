@@ -68,7 +68,8 @@ function decideObjects(
   options: RetentionOptions,
 ): Map<string, ObjectDecision> {
   const decided = new Map<string, ObjectDecision>();
-  // Deltas that a merged delta replaces are treated as already deleted, so that a plan after their deletion gives the same result.
+  // Treat the small deltas that were merged into a larger delta as already deleted, so that a plan after their deletion gives the same
+  // result.
   const replaced = superseded(whole, options);
   for (const { key, bytes } of allDeltas(whole.timelines)) {
     if (!replaced.has(key)) continue;
@@ -92,8 +93,8 @@ function decideObjects(
 }
 
 /**
- * Returns the deltas that a merged delta replaces. The merged delta must be older than the grace period, must not be dated in the future,
- * and must not have failed a verification.
+ * Returns the small deltas that can be deleted because they were merged into a larger delta. The merged delta must be older than the grace
+ * period, must not be dated in the future, and must not have failed a verification.
  */
 function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const unusable = unusableObjects(inventory);

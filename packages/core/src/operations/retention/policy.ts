@@ -1,4 +1,7 @@
-/** A rule that selects full snapshots to keep. A snapshot is kept if any rule selects it. Periods follow the calendar. */
+/**
+ * A rule that selects full snapshots to keep. A snapshot is kept if any rule selects it. Hours, days and longer periods are calendar
+ * periods, not durations.
+ */
 export type RetentionRule =
   /** Keeps all full snapshots, and never deletes anything. */
   | { kind: 'always' }
@@ -44,7 +47,7 @@ export interface RetentionPolicy {
 export const POLICY_NAMES = ['LimitBased', 'KeepAlways', 'Exponential', 'KeepRules'] as const;
 export type PolicyName = (typeof POLICY_NAMES)[number];
 
-/** A policy as users write it: in flags and cluster specs. A count of 0 means no rule. */
+/** A retention policy in the form in which users specify it, in flags or in a cluster spec. A count of 0 disables that rule. */
 export interface PolicySettings {
   /** Default: `KeepRules` when one of the rules is given, otherwise `LimitBased`. */
   policy?: PolicyName;

@@ -7,8 +7,8 @@ const PARALLEL = 16;
 
 /**
  * Finds which of the objects to be deleted are locked, and returns a description of the lock for each key. The result is empty if the store
- * locks nothing, or if the credentials have no permission to check (oss:GetBucketWorm, s3:GetObjectRetention). A lock then shows when the
- * deletion fails.
+ * locks nothing, or if the credentials have no permission to check (oss:GetBucketWorm, s3:GetObjectRetention). Without that permission, a
+ * lock is noticed only when the deletion fails.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readLocks(

@@ -11,7 +11,8 @@ const ALARM_MS = 86_400_000;
  * Records in the repository that mass deletions of keys were undone, which ends their alarms. `deletions` are their ids.
  *
  * When etcd-ops detects such a deletion, it pins the revision before it, and readers of the repository treat that pin as an alarm. The pin
- * cannot be edited, because `copy` and `check` treat a changed pin as tampering. So this adds a short-lived second pin with `undone` set.
+ * cannot be edited, because `copy` and `check` treat a changed pin as tampering. To end the alarm, this function therefore adds a second,
+ * short-lived pin with `undone` set.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function recordUndone(

@@ -4,7 +4,9 @@ import { hostFilesFolder, type HostFilesKeyFacts } from '../../repository/keys/h
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 
-/** After this many refusals in a row, the store is expected to refuse all others, too. */
+/**
+ * After this many refused deletions in a row, the remaining deletions are not attempted, because the store would probably refuse them too.
+ */
 const REFUSED_IN_A_ROW_MAX = 5;
 
 export interface RemoveObjectsOptions {
@@ -33,7 +35,8 @@ export interface RemovedObjects {
  * 1. Full snapshots, oldest first, so that the restorable range shrinks from its old end. The manifest is deleted before the data, because
  *    no restore uses a snapshot without a manifest, and the next run deletes data that a crash left behind. In the reverse order, a
  *    manifest would refer to missing data.
- * 2. The inputs of merges, oldest first, because a merged delta is recognised by its last input.
+ * 2. The small deltas that were merged, oldest first. The last one is deleted last, because a merged delta is recognised by the presence of
+ *    its last input.
  * 3. Other deltas, newest first. Most of them belong to no chain by then. If a kept snapshot still has some (`newest-chain`), its chain
  *    shrinks from the end and stays contiguous. Deleting the oldest first would create a gap, and make the later deltas unusable.
  * 4. Orphans: a snapshot without its manifest, or the reverse. The missing part may have been uploaded since the plan was made, so this is

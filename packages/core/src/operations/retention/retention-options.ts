@@ -15,8 +15,8 @@ export interface RetentionOptions {
   /** Milliseconds since the epoch. */
   nowMs: number;
   /**
-   * The grace period for incomplete full snapshots, unusable deltas and new merged deltas. Nothing is deleted because of them until they
-   * are this old.
+   * The grace period for incomplete full snapshots, unusable deltas and new merged deltas. The first two are deleted only when they are
+   * this old. The inputs of a merged delta are deleted only when the merged delta is this old.
    */
   orphanGraceMs: number;
   /**

@@ -17,7 +17,7 @@ export interface StageOptions {
    * within this time.
    */
   graceMs: number;
-  /** True if the store is too full to write marks. Every object that no hold protects can then be deleted without one. */
+  /** True if the store is too full to write marks. Every object that no hold protects can then be deleted without being marked first. */
   needsNoMark?: boolean;
 }
 
@@ -36,8 +36,9 @@ export interface RemovalStage {
 }
 
 /**
- * Sorts the removals of a retention plan by what this run may do about them. An object is deleted in two phases: a mark record first
- * announces it, and the deletion follows after a grace period. A reader, such as a restore, delays that with a hold record.
+ * Groups the deletions of a retention plan by their next step, such as marking, waiting or deleting. An object is deleted in two phases: a
+ * mark record first announces it, and the deletion follows after a grace period. A reader, such as a restore, can delay the deletion with a
+ * hold record.
  */
 export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, options: StageOptions): RemovalStage {
   const dueMs = dueTimes(records, options);
@@ -100,7 +101,10 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   return retry;
 }
 
-/** Returns the latest time, or undefined if any is missing, because all remaining objects of a full snapshot must be marked. */
+/**
+ * Returns the latest of the times, or undefined if any time is missing. A full snapshot can be deleted only when all of its remaining
+ * objects are marked.
+ */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   let last = 0;
   for (const time of times) {

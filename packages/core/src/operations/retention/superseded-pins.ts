@@ -11,8 +11,9 @@ export const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
  * the old timeline, with the new timeline's number in `endedBy`. A cluster that is restored every day as a drill would accumulate such
  * pins.
  *
- * Recent pins are kept, and so is any state with more than twice as many keys as the newest backup, because it may be the last useful one.
- * Ages are measured from the newest backup, so no pin expires while the cluster is down. Pins that users created are never returned.
+ * Recent pins are kept, and so is any state with more than twice as many keys as the newest backup, because the cluster may have lost its
+ * data, and that state may be the last useful one. Ages are measured from the newest backup, so no pin expires while the cluster is down.
+ * Pins that users created are never returned.
  */
 export function supersededPins({ timelines, retention }: Inventory): string[] {
   const fulls = timelines.flatMap((timeline) => timeline.fulls);

@@ -12,9 +12,9 @@ interface DatedFull {
 export interface RetentionClock {
   /** Current time by the planner's clock. */
   nowMs: number;
-  /** Reference time for ages: the newest backup. */
+  /** The time from which the ages of backups are measured, which is the time of the newest backup. */
   agingMs: number;
-  /** Determines the current day: `nowMs`, or a day after the newest backup if that is earlier. */
+  /** The time that calendar rules treat as the present. It is `nowMs`, or one day after the newest backup if that is earlier. */
   calendarMs: number;
 }
 
@@ -68,7 +68,8 @@ function chosenBy(rule: RetentionRule, { fulls, byTime, calendar, clock }: Candi
         const { reachedMs } = full;
         if (reachedMs <= clock.nowMs) newest.set(calendar.numberOf(reachedMs, rule.period), full);
       }
-      // Times ascend, and so do the numbers of their periods.
+      // The map is in ascending order of periods, because it was filled in ascending order of times. So its last entries are the newest
+      // periods.
       return [...newest.values()].slice(-rule.count);
     }
     case 'exponential': {

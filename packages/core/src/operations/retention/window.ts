@@ -3,22 +3,25 @@ import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
-/** What a point-in-time window needs of one timeline. */
+/** The backups of one timeline that must be kept for the point-in-time window. */
 export interface WindowNeed {
   /** Every restorable revision from here on must stay restorable. */
   from: number;
   /** The keys of the full snapshots that are kept for the window. */
   fulls: Set<string>;
-  /** The restorable revisions from `from` on: deltas that contain any of them are kept, for their rows or for their times. */
+  /**
+   * The ranges of restorable revisions at or above `from`. Every delta that contains one of these revisions is kept, because a restore
+   * needs its rows or its recorded times.
+   */
   restorable: { first: number; last: number }[];
-  /** Revision ranges before the window whose deltas are kept, because they connect an older full snapshot to it. */
+  /** Revision ranges before the window whose deltas are kept, because they connect an older full snapshot to the start of the window. */
   leads: { first: number; last: number }[];
 }
 
 /**
  * The window is divided into this many spans, and the first full snapshot of each is kept even if the rules would delete it. This limits
- * the length of chains, so that deltas can be deleted once they leave the window. With a single snapshot at the start of the window, they
- * would all be needed forever.
+ * the length of chains, so that deltas can be deleted once they leave the window. If only one snapshot at the start of the window were
+ * kept, all deltas after it would be needed forever.
  */
 const SPANS = 8;
 
@@ -30,8 +33,8 @@ interface Point {
 }
 
 /**
- * Selects what must be kept so that every revision and every point in time since the start of the window can be restored. A time resolves
- * to the newest revision that is certainly not later, so the last known state before the window is needed too.
+ * Selects what must be kept so that every revision and every point in time since the start of the window can be restored. A restore to a
+ * time uses the newest revision that certainly existed at that time, so the last known state before the window is needed too.
  * @param chainsOf The chains of each timeline of the inventory, in order.
  * @param startMs The start of the window. It is compared with each object's own time.
  * @returns the needs by timeline. A timeline that ended and was replaced before the window has no entry.
@@ -154,9 +157,9 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
 }
 
 /**
- * Returns the lowest restorable revision at or above `revision`, with the best chain for it. That is the chain of the nearest full snapshot
- * at or below it, because the leases are known then, or else a later full snapshot that is truncated (`cut`). `cursor` keeps the positions
- * in both lists between calls, so revisions must ascend.
+ * Returns the lowest restorable revision at or above `revision`, and the best chain to restore it from. The chain of the nearest earlier or
+ * equal full snapshot is preferred, because it also has the right leases. Otherwise a later full snapshot is used, from which a restore
+ * removes the newer rows (`cut`). `cursor` keeps the positions in both lists between calls, so the calls must have ascending revisions.
  */
 function nextRestorable(
   byFrom: readonly Chain[],

@@ -16,7 +16,8 @@ export interface ReadV2Options {
 }
 
 /**
- * The number of writes to the v2 store that removing a member causes. Unlike other membership changes, it also records the removed member.
+ * The number of writes that removing a member causes in the v2 store. Other membership changes cause one write, but a removal also adds the
+ * member to the list of removed members.
  */
 const WRITES_OF_REMOVAL = 2;
 const REMOVE_NODE = 1;
@@ -27,7 +28,8 @@ const REMOVE_NODE = 1;
  * @throws EtcdOpsError USAGE when it is no data directory; RAFT_SNAPSHOT_DAMAGED, WAL_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Promise<V2Key[]> {
-  // A recovery keeps the old `member` directory under another name, so the user may specify that directory itself.
+  // Accept a `member` directory in place of a data directory. A recovery keeps the old `member` directory under another name, and the user
+  // may specify that directory.
   const isMember = existsSync(join(dataDir, 'snap')) && !existsSync(join(dataDir, 'member'));
   const member = resolve(dataDir, isMember ? '.' : 'member');
   const log = walDir === undefined ? join(member, 'wal') : resolve(walDir);
@@ -61,9 +63,9 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
 }
 
 /**
- * Reads the facts that only the raft log in a `member` directory has: its last term, and the keys of the v2 API. Unlike `readV2Keys`, it
- * keeps no entries in memory, and returns whatever it found before any damage. The keys are therefore good enough for a warning, but not
- * for an export.
+ * Reads the last raft term and the keys of the v2 API from the raft log in a `member` directory. The database contains neither. Unlike
+ * `readV2Keys`, it keeps no entries in memory, and returns whatever it found before any damage. The keys are therefore good enough for a
+ * warning, but not for an export.
  */
 export async function skimLog(
   member: string,

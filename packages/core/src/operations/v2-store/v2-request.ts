@@ -14,7 +14,7 @@ export interface V2Request {
   /** The time at which the key expires, or undefined if it never does. */
   expiresMs: number | undefined;
   isRecursive: boolean;
-  /** Keeps the value, and renews the time at which it expires. */
+  /** True if the request only renews the key's TTL, and keeps its value. */
   isRefresh: boolean;
   /** The time of a SYNC request, which deletes the keys that have expired by then. */
   timeMs: number;
@@ -33,8 +33,8 @@ export function readV2Request(data: Buffer): V2Request | undefined {
 }
 
 /**
- * Number of writes to the v2 store that an entry of the v3 API causes: from 3.5 on, the cluster's version (field 1300) and the attributes
- * of a member (1301) are mirrored there. Source: api/etcdserverpb/raft_internal.proto.
+ * Returns the number of writes that a v3 raft entry causes in the v2 store. Since 3.5, etcd copies the cluster version (field 1300) and the
+ * attributes of a member (field 1301) into the v2 store. Source: api/etcdserverpb/raft_internal.proto.
  */
 export function mirroredWrites(data: Buffer): number {
   return fieldsOf(data).filter(({ field }) => field === 1300 || field === 1301).length;

@@ -28,7 +28,10 @@ const POSTED_NAME_DIGITS = 20;
 /** The v2 store of etcd 3.4 and 3.5, with the rules of server/etcdserver/api/v2store/store.go. A refused write changes nothing. */
 export class V2Tree {
   readonly #root: Node = directory(0);
-  /** The v2 index, which every successful write increments. It names the keys that POST creates, and clients use it in comparisons. */
+  /**
+   * The v2 index, which every successful write increments. A key that POST creates gets this index as its name, and clients use the index
+   * in conditional writes.
+   */
   #index = 0;
 
   constructor() {

@@ -13,8 +13,8 @@ export interface WitnessOptions {
 }
 
 /**
- * Finds the hashes recorded from etcd (`witnesses`) with which a chain can be verified. Each is a stored HashKV response of a running
- * member. They are listed once, and read on demand.
+ * Finds the hashes recorded from etcd (`witnesses`) that can be compared with a backup chain. Each is a stored HashKV response from a
+ * running member. The hashes are listed once, and read on demand.
  */
 export class ChainWitnesses {
   readonly #store: ObjectStore;

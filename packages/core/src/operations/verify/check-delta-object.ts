@@ -19,8 +19,8 @@ export interface CheckDeltaOptions {
   /** The revisions of this delta that other deltas also contain. */
   shared?: Iterable<RevisionSpan> | undefined;
   /**
-   * The SHA-256 with which the delta was written, if the caller knows it. If the object contains the same SHA-256, only its CRCs are
-   * verified, because they cover all other bytes.
+   * The SHA-256 with which the delta was written, if the caller knows it. If the checksum at the end of the stored delta equals this value,
+   * the SHA-256 is not recomputed. Only the CRCs are verified, because they cover all other bytes.
    */
   writtenSha256?: string | undefined;
   /** Buffers that consecutive checks share. */
@@ -31,7 +31,10 @@ export interface CheckDeltaOptions {
 /** The digest that another object recorded for the rows of a revision. */
 export interface DigestClaim {
   revision: number;
-  /** If the other object is encrypted, the digest is sealed (hashed again with scrypt). `digestFits` compares either form. */
+  /**
+   * The recorded digest. If the object that recorded it is encrypted, the digest was hashed again with scrypt. `digestFits` can compare
+   * both forms.
+   */
   digest: string;
   /** The object that recorded it. */
   key: string;

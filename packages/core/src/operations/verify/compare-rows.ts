@@ -14,17 +14,17 @@ export interface RowDifference {
 }
 
 export interface RowRange {
-  /** Compares the rows above this revision ... */
+  /** The revision after which the comparison begins. */
   after: Revision;
-  /** ... up to this one. */
+  /** The last revision to compare. */
   upTo: Revision;
   /** The file's compact revision: at and below it, compaction may have removed rows, but never changed one. */
   compactRevision: Revision;
 }
 
 /**
- * Compares the rows of a database file with the same rows in deltas, byte for byte. Both store the rows contiguously, so a whole run takes
- * a single comparison. The file must have no other reader meanwhile.
+ * Compares the rows of a database file with the same rows in deltas, byte for byte. Both store the rows contiguously, so many consecutive
+ * rows can be compared in one operation. The file must have no other reader meanwhile.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED
  */
 export class RowComparison {
@@ -55,7 +55,7 @@ export class RowComparison {
     return this.difference === undefined;
   }
 
-  /** Call after the last block: the file must have no more rows of the range. */
+  /** Checks that the file has no further rows in the compared range. Call it after the last block. */
   finish(): void {
     if (this.difference !== undefined || this.#leaf === undefined) return;
     const revision = rowMain(this.#leaf, this.#entry);
@@ -150,7 +150,8 @@ function hasSameBorders(leaf: LeafView, entry: number, block: RowBlock, row: num
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {
     if (leaf.keyOffset(entry + index) - block.offsets[row + index]! !== shift) return false;
-    // Equal bytes have a `t` at the same position, but it may be a tombstone marker on one side and part of the value on the other.
+    // Equal bytes are not enough. A `t` at the same position may be the tombstone marker of the row key on one side, and the first byte of
+    // the value on the other side.
     if (leaf.keyLength(entry + index) > REVISION_KEY_BYTES !== block.isTombstone(row + index)) return false;
   }
   return true;

@@ -9,10 +9,10 @@ export interface RevisionSpan {
   to: number;
 }
 
-/** The facts about a timeline that `edgeSpans` needs. */
+/** The information about a timeline that `edgeSpans` needs. */
 export interface EdgeTimeline {
   fulls: readonly { revision: number; manifest: Pick<FullManifest, 'cause'> }[];
-  /** By ascending first revision. */
+  /** The deltas, sorted by their first revision. */
   deltas: readonly DeltaEntry[];
 }
 
@@ -21,8 +21,8 @@ export interface EdgeTimeline {
  * all revisions that deltas cover above `settledTo` and up to the snapshot's revision, so there are several only if the deltas have gaps.
  *
  * `settledTo` is the last revision for which earlier consistency checks have a result. If it is 0, the ranges begin after the previous
- * snapshot that was taken from the cluster. Snapshots that were derived from these same deltas do not count, because they cannot confirm
- * them.
+ * snapshot that was taken from the cluster. A snapshot that was built from these same deltas does not count, because it cannot confirm that
+ * the deltas are correct.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

@@ -16,13 +16,16 @@ const WITNESSES_MAX = 10_000;
  * are counted separately.
  */
 const PROOFS_MAX = 5;
-/** The maximum number of timelines to check. Each deleted timeline costs a request, and a stray object may have any timeline number. */
+/**
+ * The maximum number of timelines to check. A limit is needed because each deleted timeline costs a request, and a stray object with a very
+ * high timeline number would cause very many requests.
+ */
 const TIMELINES_MAX = 1_000;
 
 /**
  * Returns the keys of the auxiliary records in a repository that can be deleted:
  * - Hashes recorded from etcd that are older than the oldest restorable revision, and all but the newest 10,000 of each timeline.
- * - Facts (samples of a member's size and compact revision) that describe no restorable revision.
+ * - `facts` objects (samples of a member's size and compact revision) that describe no restorable revision.
  * - Summaries of key deletions that cannot be undone any more, and those that a merged summary contains.
  * - Verification results of deleted full snapshots, and all but the newest few of each snapshot. Inconclusive (`open`) results are counted
  *   separately.
@@ -68,7 +71,8 @@ export function obsoleteEvidence(
 function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEntry[] {
   const newest = timelines.at(-1);
   const kept = new Set(timelines.flatMap((one) => summariesOfRestorable(summaries, one.timeline, rangesOf(one))));
-  // The newest revisions may still be waiting for a full snapshot.
+  // Find the last restorable revision. Records of later revisions are kept, because a future full snapshot may make those revisions
+  // restorable.
   const end = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
   for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) if (entry.last > end) kept.add(entry);
   return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
@@ -78,7 +82,7 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
   const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
-  // Facts may be stored before the deltas or the first full snapshot that they describe.
+  // Keep `facts` objects that are ahead of the backups. They may be stored before the deltas or the first full snapshot that they describe.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
     timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
@@ -94,9 +98,9 @@ export async function removeObsoleteEvidence(
   options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
   const { cluster, timelines, unavailable } = inventory;
-  // The records of a full snapshot that cannot be read now would look obsolete.
+  // Delete nothing while a full snapshot is temporarily unreadable, because its records would wrongly look obsolete.
   if (unavailable !== undefined) return 0;
-  // A timeline of which only facts are left is not in the inventory.
+  // Go through all timeline numbers, because the inventory omits a timeline that has only `facts` objects left.
   const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);
   const folders = new Set([...numbers, ...timelines.map(({ timeline }) => timeline)]);
   const [proofs, witnesses, facts] = await Promise.all([

@@ -32,10 +32,14 @@ export interface ProveChainOptions {
   /** The last revision to restore: the revision of the full snapshot, or one that its deltas reach. */
   to: number;
   /**
-   * Later full snapshots from the cluster, each of which provides a HashKV to compare. Those that do not apply are reported as unusable.
+   * Later full snapshots from the cluster, each of which provides a HashKV to compare. A snapshot that cannot be compared with the chain is
+   * reported as `unusable`.
    */
   fulls?: readonly FullEntry[];
-  /** The hashes of those among `fulls` that were read before; see `comparedCompaction`. */
+  /**
+   * The hashes of those snapshots in `fulls` that were already read. `comparedCompaction` gives the compact revision at which they must be
+   * computed.
+   */
   hashesOfFulls?: readonly ExpectedHash[] | undefined;
   /** The database file of `full`, if it was already fetched. It is not changed, because the chain is restored as an overlay on it. */
   unpacked?: UnpackedFull | undefined;
@@ -187,7 +191,8 @@ async function expectedHashes(
 }
 
 /**
- * Returns the compact revision at which a later full snapshot is hashed: its own, or that of the chain's first snapshot if that is higher.
+ * Returns the compact revision to use for hashing the full snapshot `later`. It is the higher of the compact revisions of `later` and of
+ * the chain's own snapshot, `start`.
  */
 export function comparedCompaction(start: FullEntry, later: FullEntry): number {
   return Math.max(start.manifest.compactRevision, later.manifest.compactRevision);

@@ -81,8 +81,9 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 }
 
 /**
- * Returns the revision at which the cluster started after its last restore, or 0. A restore that bumps the revision stays in the same
- * timeline, whose earlier deltas may come from an etcd that had restarted empty. The restored rows need not match those deltas.
+ * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared. A restore
+ * that bumps the revision stays in the same timeline, and the earlier deltas of that timeline may come from an etcd that had restarted
+ * empty.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
@@ -143,7 +144,8 @@ async function compareSpan(
     deltas,
     spoolDir,
     identities,
-    // Every row is compared with the full snapshot, which is stronger than any hash; only differing rows are hashed.
+    // Skip the SHA-256 of the deltas, because comparing every row with the full snapshot is a stronger check. A delta's checksums are
+    // verified only if a row differs.
     sha256: 'none',
     signal,
     onBytes: (bytes) => options.onBytes?.(bytesBefore + bytes),
@@ -161,7 +163,8 @@ async function compareSpan(
     differing = entry;
     break;
   }
-  // Corrupted bytes are damage of the delta, not a difference between histories.
+  // Verify the delta's checksums before reporting a difference. If they fail, the delta is damaged, and the histories have not necessarily
+  // diverged.
   const check = { store, spoolDir, identities, claims: [], signal };
   if (differing !== undefined) await checkDeltaObject({ ...check, entry: differing });
   rows.finish();
@@ -172,8 +175,8 @@ async function compareSpan(
 }
 
 /**
- * Attributes errors from reading the blocks to the delta. The full snapshot is read at the same time, so the source would otherwise be
- * unclear.
+ * Adds the delta's key to any error from reading its blocks. The full snapshot is read at the same time, so it would otherwise be unclear
+ * which file caused the error.
  */
 async function* blamingRows(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
   try {
@@ -241,7 +244,8 @@ function noteLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRec
 }
 
 /**
- * Counts the leases whose TTL differs from their record. This does not fail the check, because a lease ID may be reused with another TTL.
+ * Counts the leases whose TTL in the full snapshot differs from the TTL that the deltas recorded. A difference does not fail the check,
+ * because a lease ID may be reused with another TTL.
  */
 function differingLeases(file: BoltFile, newest: ReadonlyMap<bigint, LeaseRecord>, revision: number): number {
   let differing = 0;

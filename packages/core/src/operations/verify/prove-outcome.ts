@@ -23,7 +23,7 @@ export interface RehearsedRestore extends Pick<
  * contact etcd.
  */
 export interface Rehearsal {
-  /** Returns why this host does not have the resources to start an etcd for the plan at present, if that is the case. */
+  /** Returns the reason why this host currently has too few resources to start an etcd for the plan, or undefined if it has enough. */
   obstacle(plan: RestorePlan): string | undefined;
   /** True if the user requested the boot test, so that a verification without it is incomplete. */
   isRequired: boolean;
@@ -31,8 +31,8 @@ export interface Rehearsal {
 }
 
 /**
- * Plans the restore of the last state that `verify` covers, which `proveOutcome` then checks for usability. `target` is the verified chain
- * in whose record that result is stored.
+ * Plans the restore of the newest state that `verify` covers. `proveOutcome` then checks whether that restore gives a usable database. The
+ * result of that check is stored in the verification record of the chain `target`.
  */
 export function planOutcome(
   inventory: Inventory,

@@ -34,8 +34,8 @@ export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<
 }
 
 /**
- * Lists the timeline by object names alone, which show the covered revisions without any manifest. `fullKeys` has the earlier full
- * snapshots in ascending order.
+ * Lists the backups of the timeline without reading any manifest, because the object names already show which revisions they cover.
+ * `fullKeys` has the keys of the earlier full snapshots in ascending order.
  */
 async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Promise<{
   fullKeys: string[];
@@ -54,8 +54,8 @@ async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Pr
 }
 
 /**
- * Finds the newest full snapshot that was taken from the cluster and not derived. Only manifests show that, and usually the first one
- * matches.
+ * Finds the newest full snapshot that was taken from the cluster, as opposed to built from other backups. Only the manifest shows which
+ * kind a snapshot is, and usually only the newest manifest has to be read.
  */
 async function newestOfCluster(
   fullKeys: readonly string[],

@@ -6,7 +6,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**
  * Returns whether a missing object during `verify` was deleted by concurrent garbage collection, rather than lost. It lists the repository
- * again. The deletion is harmless if, from the oldest remaining full snapshot on, every revision that was restorable still is.
+ * again. The deletion is harmless if it made no revision unrestorable, apart from those before the oldest remaining full snapshot.
  */
 export async function wasRemovedMeanwhile(
   error: unknown,

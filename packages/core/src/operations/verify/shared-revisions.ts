@@ -15,7 +15,7 @@ export interface Disagreement<Entry> {
 interface Cuts {
   /** The revisions at which the timeline is split, in ascending order. */
   revisions: number[];
-  /** Number of deltas that contain the revisions from each cut to the next. */
+  /** For each span between two consecutive `revisions`, the number of deltas that contain it. */
   holders: number[];
 }
 
@@ -34,7 +34,7 @@ export class SharedRevisions<Entry extends DeltaRange> {
     );
   }
 
-  /** The spans of a delta that other deltas contain, too, ascending. */
+  /** Yields, in ascending order, the revision ranges of a delta that other deltas also contain. */
   *spansOf({ timeline, first, last }: Entry): Generator<RevisionSpan> {
     const { revisions, holders } = this.#cuts.get(timeline)!;
     for (let cut = indexOf(revisions, first); revisions[cut]! <= last; cut++) {

@@ -56,7 +56,7 @@ export type FindingId =
 export interface Finding {
   id: FindingId;
   kind: FindingKind;
-  /** The key of an object, or another subject. */
+  /** What the finding is about. It is usually the key of an object. */
   what: string;
   why: string;
   remedy: string;
@@ -65,7 +65,7 @@ export interface Finding {
 export interface VerifyReport {
   cluster: string;
   depth: VerifyDepth;
-  /** The worst of the findings; `sound` when there are only notes. */
+  /** The severity of the worst finding, or `sound` if there are no findings other than notes. */
   verdict: 'sound' | 'partial' | 'failed' | 'damaged';
   fulls: number;
   deltas: number;

@@ -25,7 +25,10 @@ export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   });
 }
 
-/** The rows [from, to) of a block. Row `row` has the position `first + row`; positions ascend through the full snapshot and all deltas. */
+/**
+ * The rows [from, to) of a block. Row `row` has the position `first + row`; a position is a number that increases through all rows of the
+ * full snapshot and the deltas.
+ */
 export interface ChainBlock {
   block: RowBlock;
   from: number;
@@ -50,7 +53,7 @@ export class ChainDeltas {
   readonly #links: ChainLink[];
   readonly #fetching: Fetching;
   readonly #onBytes: ((bytes: number) => void) | undefined;
-  /** The first position of each delta that was opened, and of the one after them. */
+  /** The position of the first row of each delta that was opened, followed by the first position of the next delta. */
   readonly #startPositions: number[];
   #bytesOpened = 0;
 

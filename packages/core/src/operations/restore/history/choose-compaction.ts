@@ -13,7 +13,7 @@ export interface Compaction {
   revision: Revision;
   /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
-  /** Positions of the newest row of each key that is alive at the revision, ascending. */
+  /** The position of the newest row of each key that exists at the compact revision, in ascending order. */
   survivors: Float64Array;
   /** Whether the tombstones of the compact revision itself are kept. */
   keepsTombstones: boolean;
@@ -25,7 +25,10 @@ export interface Compaction {
 }
 
 export interface ChainSizes {
-  /** The size of the unread rows that are above `lowest` or in a delta. */
+  /**
+   * The total size of the rows that have not been read yet and that could be kept as history: the snapshot's rows above `lowest`, and the
+   * rows of the deltas.
+   */
   unreadBytes: number;
   /** The size of all buckets other than `key`. */
   otherBytes: number;
@@ -33,16 +36,18 @@ export interface ChainSizes {
 
 /** The result of a survey, which is a first pass over the full snapshot that measures its rows and locates the compact revision. */
 export type SurveyOutcome =
-  /** The database fits with the lowest allowed compaction. */
+  /** The database fits its size limits when it is compacted at the lowest allowed revision. */
   | { kind: 'at-lowest'; compaction: Compaction }
   /** The survey has read past the compact revision, so a new chooser must read the full snapshot again with these sizes. */
   | { kind: 'in-full'; sizes: ChainSizes }
-  /** The same chooser continues with the deltas. */
+  /** The compact revision lies in the deltas, so the same chooser continues with their rows. */
   | { kind: 'in-deltas' };
 
 interface ChooserOptions {
   keepsTombstones: boolean;
-  /** The size of the full snapshot's rows is not known yet. The chooser measures it, and decides nothing before `endSurvey`. */
+  /**
+   * True if the size of the full snapshot's rows is not known yet. The chooser then measures it, and decides nothing before `endSurvey`.
+   */
   isSurvey?: boolean;
   /** Keeps only the keys with these prefixes. Rows above the compact revision are not filtered, so the limits must allow no history. */
   onlyPrefix?: readonly Uint8Array[] | undefined;
@@ -52,8 +57,8 @@ interface ChooserOptions {
  * Chooses the compact revision of a restored database: the lowest one, from `limits.lowest` on, at which the file fits its size limits.
  *
  * The caller passes in the rows of the full snapshot and the deltas in order. Compacted at revision C, a database holds the rows that are
- * live at C plus all later rows, whose total size is known beforehand. So reading stops at the first C that fits, and only live keys are in
- * memory.
+ * live at C plus all later rows, whose total size is known beforehand. So reading can stop at the first C at which the file fits, and only
+ * the keys that exist at C are held in memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -66,7 +71,7 @@ export class CompactionChooser {
   /** The deletions of the last revision that was read. */
   readonly #tombstones = { rows: 0, bytes: 0 };
   #revision: Revision = -1;
-  /** The limit that the last rejected revision exceeded. */
+  /** The size limit that the database would exceed at the most recently rejected compact revision. */
   #exceeded: KeptBy | undefined;
   /** The compaction at `limits.lowest`. It is saved because later rows may show that it is acceptable after all. */
   #atLowest: Compaction | undefined;
@@ -121,8 +126,8 @@ export class CompactionChooser {
   }
 
   /**
-   * Call after the last row of the full snapshot. A higher compact revision never makes the database larger, so the sizes show where the
-   * compact revision must be.
+   * Call after the last row of the full snapshot. A higher compact revision never makes the database larger, so the measured sizes show
+   * whether the compact revision lies in the full snapshot or in the deltas.
    */
   endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
@@ -144,7 +149,8 @@ export class CompactionChooser {
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
     const found = this.#tryCompactAt(revision);
-    // The cluster's file was at least as large as its live keys, whatever size was recorded earlier.
+    // Reconsider the lowest compaction. The original cluster's database was at least as large as its live keys, even if a smaller size was
+    // recorded earlier.
     const atLowest = this.#atLowest;
     const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };

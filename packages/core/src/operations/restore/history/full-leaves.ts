@@ -34,8 +34,8 @@ export class FullLeaves {
   }
 
   /**
-   * Yields the leaves for the second pass: those with one of these ascending positions, and those with rows from `revision` on. `all` must
-   * have reached that revision.
+   * Yields the leaves that the second pass needs. Those are the leaves that contain one of `positions`, which must be in ascending order,
+   * and the leaves with rows at or above `revision`. The first pass (`all`) must have reached that revision.
    */
   *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
     const bucket = this.file.bucket(ROW_BUCKET)!;

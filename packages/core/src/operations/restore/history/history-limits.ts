@@ -7,27 +7,31 @@ import type { RestoreOptions } from '../restore-options.ts';
 import { fileBytesMax } from './file-size.ts';
 import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';
 
-/** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full snapshot. */
+/**
+ * The factor by which a restored database may be larger than the original cluster's database. This tolerance lets a restore simply append a
+ * few deltas to the full snapshot.
+ */
 const GROWTH_MAX = 1.25;
 const SLACK_BYTES = 4_000_000;
 /**
- * The uncertainty of a recorded file size. Sizes are sampled after about each MiB of changes, so a file that was defragmented just before a
- * sample may have been this much smaller.
+ * The uncertainty of a recorded database size. The size is sampled after about every MiB of changes, so a database that was defragmented
+ * just before a sample may have been this much smaller.
  */
 const SAMPLE_ERROR_BYTES = 2_000_000;
 /**
- * The share of the quota that a restored file may use. The file has no free pages, so every write enlarges it until the first compaction.
+ * The share of the quota that a restored file may use. The rest is headroom: a restored file has no free pages, so every write enlarges it
+ * until the first compaction.
  */
 const QUOTA_SHARE = 0.9;
 /**
- * A restore does not grow the file of a full snapshot below this size if the backups record no quota. The cluster may have a small quota,
- * which only the snapshot's own size is known to fit, and compacting a small file is cheap. For a larger snapshot, etcd's default quota is
- * assumed.
+ * If the backups record no quota, a restore from a full snapshot below this size does not produce a larger database than the snapshot. The
+ * cluster may have a small quota, and only the snapshot's own size is known to fit into it. Compacting such a small file is cheap. For a
+ * larger snapshot, etcd's default quota is assumed.
  */
 const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
 /**
- * Deltas up to this share of a small full snapshot are still appended. A cluster that is so close to its quota was about to reach it
- * anyway.
+ * An exception to `SMALL_FILE_BYTES`: deltas are still appended if they enlarge the snapshot by at most this fraction. If so little growth
+ * exceeds the quota, the cluster was about to exceed it anyway.
  */
 const SMALL_GROWTH_SHARE = 0.01;
 /** Maximum headroom for new writes when a small full snapshot is compacted. etcd's largest request has 1.5 MiB by default. */
@@ -59,13 +63,19 @@ export interface HistoryLimits extends Quota {
   appendedBytesMax: number;
   /** The lowest allowed compact revision if the deltas are not appended. It is never below the full snapshot's own compact revision. */
   lowest: Revision;
-  /** What set `lowest`: the caller (`request`), the cluster's own compaction (`cluster`), or only that of the full snapshot (`all`). */
+  /**
+   * Where `lowest` comes from. `request` means the caller's options, `cluster` the original cluster's last compaction, and `all` the
+   * compact revision of the full snapshot.
+   */
   lowestBy: KeptBy;
-  /** The cluster certainly still had the rows after this revision, so they are dropped only to fit the quota. It is Infinity if unknown. */
+  /**
+   * The highest compact revision that the original cluster can have had, or Infinity if it is unknown. Later history is dropped only to fit
+   * the quota.
+   */
   highest: Revision;
-  /** Size of the cluster's file, as far as it is known. */
+  /** The best known size of the original cluster's database file. */
   clusterBytes: number;
-  /** The largest file that is accepted at `lowest`. */
+  /** The largest acceptable size of the restored file when it is compacted at `lowest`. */
   toleratedBytes: number;
   /** The number of bytes of the quota that the file may use. */
   roomBytes: number;
@@ -73,7 +83,7 @@ export interface HistoryLimits extends Quota {
   isGuessed?: boolean;
 }
 
-/** The largest file that still counts as having the size of a cluster's file. */
+/** Returns the largest size that a restored file may have, given the size of the original cluster's database. */
 function toleratedBytes(clusterBytes: number): number {
   return clusterBytes * GROWTH_MAX + SLACK_BYTES;
 }
@@ -130,7 +140,7 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
   const { plan, bumpRevision } = options;
   const { compactRevision } = plan.full.manifest;
   const sizes = sizesOfCluster(options, facts, quota);
-  // After a bump etcd compacts all history when it starts.
+  // Keep no history if the revision is bumped, because etcd then compacts all history when it starts.
   if (bumpRevision !== undefined) {
     return { ...quota, ...sizes, lowest: plan.revision, lowestBy: 'request', highest: plan.revision };
   }
@@ -143,8 +153,8 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
 type SizeLimits = Omit<HistoryLimits, keyof Quota | 'lowest' | 'lowestBy' | 'highest'>;
 
 function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: ClusterFacts, quota: Quota): SizeLimits {
-  // A later full snapshot does not show how large the file was at an earlier revision. An overlay takes no space, so it needs no such
-  // limit.
+  // If no database size was recorded, use the size of the full snapshot. If the snapshot is later than the restored revision, its size says
+  // nothing about that revision, so 0 is used. An overlay still uses the snapshot's size, because it takes no disk space.
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
   const roomBytes = roomOf(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';
@@ -200,7 +210,9 @@ async function requestedRevision(
   }
 }
 
-/** The revision that the cluster had reached `ms` before the restored one; -1 if the backups know no time that early. */
+/**
+ * Returns the revision that the cluster had `ms` milliseconds before the restored revision, or -1 if the backups record no time that early.
+ */
 async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revision> {
   const { store, plan, identities, signal } = options;
   const { cluster, timeline, full, deltas, latestObservedMs } = plan;

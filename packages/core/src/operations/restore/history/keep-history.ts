@@ -17,7 +17,7 @@ export type KeepHistory =
   | { kind: 'revisions'; count: number }
   | { kind: 'needed'; from: Revision };
 
-/** Source: etcd server/storage/quota.go, DefaultQuotaBytes. */
+/** The default of etcd's --quota-backend-bytes. Source: etcd server/storage/quota.go, DefaultQuotaBytes. */
 export const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 
 export interface Quota {

@@ -14,8 +14,8 @@ import type { HistoryOptions } from './history-limits.ts';
 
 /**
  * Computes how many bytes the rows of a restore plan's deltas will take in bbolt leaves, mostly from the deltas' footers. An unreadable
- * delta counts with its stored size, so planning needs no decryption key. The restore reports the error when it reads that delta.
- * A store with a read cache fetches small deltas whole, so the restore does not request them again.
+ * delta counts with its stored size, so planning needs no decryption key. The restore reports the error when it reads that delta. If the
+ * store has a read cache, small deltas are fetched completely here, so that the restore need not download them again.
  */
 export class DeltaSizes {
   readonly #options: HistoryOptions;

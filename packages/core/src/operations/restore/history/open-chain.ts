@@ -14,7 +14,7 @@ import type { HistoryOptions } from './history-limits.ts';
 import type { DeltaSizes } from './measure-deltas.ts';
 import type { Chain } from './scan-chain.ts';
 
-/** Leaves are read once in each pass, so a larger cache would not help. */
+/** The size of the page cache. A larger cache would not help, because each leaf is read only once per pass. */
 const CACHE_BYTES = 2 * 1024 * 1024;
 
 export interface OpenChainOptions extends HistoryOptions {

@@ -6,7 +6,7 @@ import { DeltaSizes } from './measure-deltas.ts';
 export interface HistoryPlan {
   limits: HistoryLimits;
   sizes: DeltaSizes;
-  /** The deltas are appended to the full snapshot. Otherwise a new file is written, without the rows that a compaction drops. */
+  /** True if the deltas are appended to the full snapshot. If false, a new file is written, without the rows that a compaction drops. */
   isAppended: boolean;
 }
 

@@ -19,7 +19,7 @@ import { CompactionChooser, type Compaction } from './choose-compaction.ts';
 import type { FullLeaves } from './full-leaves.ts';
 import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
 
-/** The rows of a plan, ready to be read twice. */
+/** The full snapshot and the deltas of a restore plan, opened so that their rows can be read twice. */
 export interface Chain {
   full: BoltFile;
   leaves: FullLeaves;
@@ -42,7 +42,8 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
     // If the full snapshot is damaged, report that instead, because it is the cause of the other error.
     await chain.checkRead();
   }
-  // The scan forgets expired leases as it advances. If it chose an earlier compact revision after all, those leases must be read again.
+  // The scan discards the records of expired leases as it advances. If the chosen compact revision is earlier than the point up to which
+  // they were discarded, the lease records must be read again.
   if (compaction.revision < (chain.deltas.leases?.leaseIndex.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefix } = options;
   if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
@@ -86,8 +87,8 @@ async function chooseInFull(
   const span = { after: limits.lowest, to: plan.revision };
   const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
-  // With this many deltas, the compact revision is rarely inside the full snapshot. So one pass (the survey) both measures and collects its
-  // rows.
+  // If the deltas are this large, the compact revision rarely lies inside the full snapshot. So a single pass (the survey) both measures
+  // the snapshot's rows and collects its keys.
   if (deltaBytes > limits.clusterBytes / 2) {
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
@@ -159,7 +160,8 @@ async function bytesOfRows(file: BoltFile, { after, to }: Span, yielder: Yielder
 
 function bytesOfOtherBuckets(file: BoltFile): number {
   let bytes = 0;
-  // Only leases and auth data count. The membership and the raft index are replaced, and differ between snapshots of the same revision.
+  // Count only the buckets for leases and auth data. The membership and the raft index are replaced by the restore, and can differ between
+  // snapshots of the same revision.
   for (const name of file.bucketNames().filter((one) => one === 'lease' || one.startsWith('auth'))) {
     for (const leaf of file.bucket(name)!.leaves()) {
       for (let entry = 0; entry < leaf.count; entry++) bytes += bytesOfEntry(leaf, entry);
@@ -173,8 +175,8 @@ function bytesOfEntry(leaf: LeafView, entry: number): number {
 }
 
 /**
- * Since 3.4.34 and 3.5.16 a compaction keeps the deletions of its own revision, so that a watch from that revision sees them. Source: etcd
- * server/storage/mvcc/hash.go and key_index.go.
+ * Returns whether this etcd version keeps the tombstones of the compact revision itself. etcd does so since 3.4.34 and 3.5.16, so that a
+ * watch from that revision sees the deletions. Source: etcd server/storage/mvcc/hash.go and key_index.go.
  */
 function keepsTombstonesAtCompaction(etcdVersion: string): boolean {
   const [, minor, patch] = /^v?3\.(\d+)\.(\d+)/.exec(etcdVersion)?.map(Number) ?? [];
