@@ -5,7 +5,7 @@ import { routeOf } from './routes.ts';
 export const CONNECT_TIMEOUT_DEFAULT_MS = 5_000;
 export const REQUEST_TIMEOUT_DEFAULT_MS = 10_000;
 
-/** Connection settings of a cluster. Contains a secret only when `auth.password` is used. */
+/** The connection settings of a cluster. They contain a secret only if `auth.password` is set. */
 export interface EtcdAccess {
   /**
    * Each endpoint is `host:port`, optionally with `http://` or `https://`. Without a scheme, https is used if TLS files are given, and http
@@ -16,13 +16,13 @@ export interface EtcdAccess {
   recorded?: RecordedCluster | undefined;
   tls?: EtcdTlsAccess;
   /**
-   * The etcd user for capture, which needs read permission on all keys. It is also used for maintenance calls if `maintenanceAuth` is not
-   * set.
+   * The etcd user that captures changes. It needs read permission on all keys, and is also used for maintenance calls if `maintenanceAuth`
+   * is not set.
    */
   auth?: EtcdAuth;
   /**
-   * The etcd user for snapshots, HashKV, defragmentation and auth status, which needs the role `root`. If `auth` is not set, this user
-   * makes every call.
+   * The etcd user for snapshots, HashKV, defragmentation and auth status. It needs the role `root`. If `auth` is not set, this user makes
+   * every call.
    */
   maintenanceAuth?: EtcdAuth;
   /** Timeout for the first connection to a member; default 5 s. */

@@ -18,8 +18,8 @@ export async function askInTurn<Asked, Answer>(
   ask: (one: Asked, signal: AbortSignal) => Promise<Answer>,
   { patienceMs, signal, onFailure }: AskInTurnOptions,
 ): Promise<{ answer: Answer } | undefined> {
-  // `AbortSignal.any` is avoided, because it leaves weak references that only a full garbage collection frees, and a fleet calls this a
-  // hundred times a second.
+  // `AbortSignal.any` is avoided, because it leaves weak references that only a full garbage collection frees. They would accumulate,
+  // because a fleet calls this function a hundred times a second.
   const asking = new AbortController();
   const cancel = (): void => asking.abort(signal?.reason);
   if (signal?.aborted === true) cancel();

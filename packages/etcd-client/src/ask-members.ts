@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError, ResponseTimer, type ErrorCode } from '@etcd-ops/core';
 import type { CallOptions } from './grpc/connection.ts';
 
-/** Decides which failure to report when the endpoints failed in different ways: the first of these codes that occurred. */
+/** Error codes in order of priority. If the endpoints failed in different ways, the first code of this list that occurred is reported. */
 const CODES_BY_PRIORITY: readonly ErrorCode[] = [
   'CANCELLED',
   'ETCD_WRONG_CLUSTER',

@@ -4,11 +4,11 @@ import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import { EtcdMember } from './etcd-member.ts';
 import type { CallOptions } from './grpc/connection.ts';
 
-/** etcd has this metric since 3.4.8 (auth/metrics.go). */
+/** Matches the metric with the auth revision, which etcd has since 3.4.8 (auth/metrics.go). */
 const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
 
 export interface AuthAnswer extends AuthState {
-  /** True if the query caused a raft proposal. Otherwise the answer was read from the member's metrics, which are a large response. */
+  /** True if the query caused a raft proposal. If false, the answer was read from the member's metrics page, which is large. */
   isProposal: boolean;
 }
 
@@ -35,8 +35,8 @@ export class AuthReader {
   }
 
   /**
-   * Detects whether authentication is enabled by reading without a login. If a client certificate was sent, a successful read is
-   * inconclusive and the result is undefined.
+   * Detects whether authentication is enabled, by trying a read without logging in. If a client certificate was sent, etcd may have
+   * accepted that as the login, so a successful read gives undefined.
    */
   async #refusesAnonymous({ endpoint }: EtcdMember, options: CallOptions): Promise<boolean | undefined> {
     const { auth: _, maintenanceAuth: __, ...access } = this.#access;

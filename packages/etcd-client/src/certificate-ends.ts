@@ -7,7 +7,7 @@ import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
 
 /** The expiry time (`endMs`, its notAfter) of one TLS certificate of a cluster. */
 export interface CertificateEnd {
-  /** `ca` stands for the issuer that expires first in the chain of a server or peer certificate. */
+  /** Which certificate this is. `ca` means the CA certificate that expires first in the chain of a server or peer certificate. */
   certificate: 'client' | 'server' | 'peer' | 'ca';
   /** The endpoint that presented the certificate. It is empty for the client certificate. */
   endpoint: string;
@@ -32,7 +32,10 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
   }
 }
 
-/** Reads the expiry times of the certificates at the peer URLs. With TLS 1.3, a member presents its certificate before it verifies ours. */
+/**
+ * Reads the expiry times of the certificates at the peer URLs. This needs no peer certificate, because with TLS 1.3 a member presents its
+ * own certificate before it verifies the client's.
+ */
 export async function peerCertificateEnds(
   peerUrls: readonly string[],
   access: EtcdAccess,
@@ -55,7 +58,7 @@ async function fetchServerExpiries(
   const socket = openTls(address, { material, verify: false });
   try {
     await once(socket, 'secureConnect', { signal });
-    // Node.js completes the chain from the trusted CAs. A root is its own issuer.
+    // Follow the issuers up to the root certificate, which is its own issuer. Node.js completes the chain from the trusted CAs.
     const chain = [socket.getPeerCertificate(true)];
     for (let next = chain[0]!.issuerCertificate; next && !chain.includes(next); next = next.issuerCertificate) {
       chain.push(next);

@@ -9,7 +9,10 @@ interface Member extends Disposable {
   memberList(options: CallOptions): Promise<{ id: bigint }[]>;
 }
 
-/** `etcdcluster` is the version of the oldest member. A new cluster reports `not_decided` or `3.0.0` for a few seconds. */
+/**
+ * Matches the field `etcdcluster` in the response of `/version`, which is the version of the oldest member. A new cluster reports
+ * `not_decided` or `3.0.0` for a few seconds.
+ */
 const CLUSTER_VERSION = /"etcdcluster":"([^"]+)"/;
 const SERVER_VERSION = /"etcdserver":"([^"]+)"/;
 
@@ -29,11 +32,12 @@ export async function hasNoMemberBefore35(
   options: CallOptions,
 ): Promise<boolean> {
   const get = { endpoint: member.endpoint, tls, path: '/version', signal: options.signal };
-  // The endpoint does not serve this HTTP path if etcd runs with `--listen-client-http-urls`, or is reached through a gRPC proxy.
+  // Ignore a failure, because the endpoint does not serve `/version` if etcd runs with `--listen-client-http-urls`, or is reached through a
+  // gRPC proxy.
   const page = await getFromEtcd(get, bodyOf).catch(() => '');
   if (minorOf(CLUSTER_VERSION.exec(page)?.[1]) >= 5) return true;
   const own = minorOf(SERVER_VERSION.exec(page)?.[1] ?? (await member.status(options)).version);
-  // The members of a cluster differ by one minor version at most.
+  // The members of a cluster differ by at most one minor version. So the other members have to be asked only if this member runs 3.5.
   if (own !== 5) return own > 5;
   using opened = new DisposableStack();
   const others = endpoints.filter((endpoint) => endpoint !== member.endpoint).map((one) => opened.use(open(one)));

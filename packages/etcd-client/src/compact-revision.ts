@@ -5,9 +5,10 @@ import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeResponseHeader } from './wire/responses.ts';
 
 /**
- * Finds a member's compact revision, and its current revision at that time. etcd has no cheap call for this: HashKV reads all rows, and so
- * does a watch from an uncompacted revision. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go), so a binary
- * search with single-key reads finds it. That takes one read if nothing has changed since `known`, and about 20 for a million revisions.
+ * Finds a member's compact revision, and also returns the member's current revision. etcd has no cheap call for this: HashKV reads all
+ * rows, and so does a watch from an uncompacted revision. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go),
+ * so a binary search with single-key reads finds it. The search takes one read if the compact revision is still `known`, and otherwise
+ * about 20 reads for a million revisions.
  * @returns -1 for a member that was never compacted, or only at revision 1, which removes nothing.
  */
 export async function findCompactRevision(
@@ -15,7 +16,7 @@ export async function findCompactRevision(
   known: number,
   options: CallOptions = {},
 ): Promise<{ compactRevision: number; revision: number }> {
-  /** Returns the member's revision; undefined when `revision` is compacted. */
+  /** Tries a read at `revision`. Returns the member's current revision, or undefined if `revision` is compacted. */
   const readAt = async (revision: number): Promise<number | undefined> => {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true, serializable: true, revision });
     try {

@@ -39,7 +39,7 @@ export interface WatchChoice {
 
 /**
  * Holds one client for each configured endpoint of a cluster, and chooses the member for a call. It does not discover further members or
- * map endpoints to member ids; `MemberReader` in the package actions does that.
+ * map endpoints to member ids. `MemberReader` in `packages/actions` does that.
  */
 export class EtcdCluster implements AsyncDisposable {
   readonly clusterId: bigint;
@@ -108,8 +108,8 @@ export class EtcdCluster implements AsyncDisposable {
 
   /**
    * Chooses the member on which a snapshot disturbs the cluster least: a healthy follower, or else the leader. It never chooses a learner
-   * or a member that may be corrupt. A linearizable read confirms that the member is up to date, because a lagging follower does not know
-   * that it lags. Without quorum, `allowStale` selects the member with the highest revision.
+   * or a member that may be corrupt. It uses a linearizable read to confirm that the member is up to date, because a lagging follower's own
+   * status does not show the lag. Without quorum, `allowStale` selects the member with the highest revision.
    * @throws EtcdOpsError ETCD_CORRUPT, ETCD_LEARNER, or the most specific failure of the members.
    */
   async chooseForSnapshot({ allowStale = false, among, ...options }: PickOptions = {}): Promise<SnapshotChoice> {
@@ -202,7 +202,8 @@ export class EtcdCluster implements AsyncDisposable {
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {
     return await this.#firstOf(async (member, callOptions) => {
-      // MemberList is the cheapest test, because it needs only a login. Even a refusal shows that the member is reachable.
+      // Test the connection with MemberList, the cheapest call, which needs only a login. Even a refusal shows that the member is
+      // reachable.
       await member.memberList(callOptions).catch((error: unknown) => {
         if (!isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
       });
@@ -243,8 +244,8 @@ export class EtcdCluster implements AsyncDisposable {
 }
 
 /**
- * Reads a member's cluster id, with a Status call or with a read. Status needs no quorum, but newer etcd versions require a permission for
- * it. A read needs quorum and a different permission.
+ * Reads a member's cluster id, with a Status call or with a read. Both are tried because either may fail: Status needs no quorum, but newer
+ * etcd versions require a permission for it, and a read needs quorum and a different permission.
  */
 async function identifyCluster(member: EtcdMember, options: CallOptions): Promise<Pick<ResponseHeader, 'clusterId'>> {
   try {

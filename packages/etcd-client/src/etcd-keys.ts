@@ -32,13 +32,16 @@ import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm 
 /** Number of keys per request, below etcd's default `--max-txn-ops` of 128. It is halved while a response is too large. */
 const KEYS_PER_REQUEST = 100;
 /**
- * Target size of a page for `scan`. The key limit is estimated from the previous page, because values later in the range can be much
- * larger.
+ * The target size of a page in `scan`. The number of keys to request is estimated again from each page, because values later in the range
+ * can be much larger.
  */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
 const PAGE_NAMES_MAX = 10_000;
-/** If etcd had to count more keys than this for one page, the next pages request a smaller range. */
+/**
+ * For each page, etcd counts all keys up to the end of the requested range. If that count exceeds this limit, the next pages request a
+ * smaller range.
+ */
 const COUNTED_KEYS_MAX = 50_000;
 /** etcd's error texts (api/v3rpc/rpctypes/error.go) after which the same request can succeed in smaller parts. */
 const TOO_LARGE = /too many operations|request is too large/;
@@ -61,7 +64,7 @@ export class EtcdKeys implements Disposable {
   readonly #options: CallOptions;
   #current = 0;
 
-  /** Uses the credential `auth` of `access`, which needs read and write access to these keys. */
+  /** Logs in as the user in `access.auth`, which needs read and write permission on the keys that this client accesses. */
   constructor(access: EtcdAccess, options: CallOptions = {}) {
     const files = openTlsFiles(access.endpoints, access);
     this.#connections = access.endpoints.map((endpoint) => new EtcdConnection(endpoint, access, files));
@@ -141,8 +144,8 @@ export class EtcdKeys implements Disposable {
   }
 
   /**
-   * Makes all writes in one transaction, on the condition that every guard holds. Returns etcd's revision after the transaction, which is
-   * the revision of the writes if there were any.
+   * Makes all writes in one transaction, on the condition that every key in `guards` is still at its expected revision. Returns etcd's
+   * revision after the transaction, which is the revision of the writes if there were any.
    */
   async write(
     guards: readonly KeyGuard[],
@@ -181,8 +184,8 @@ export class EtcdKeys implements Disposable {
   }
 
   /**
-   * Renews a lease. Returns its TTL in seconds, or 0 if the lease does not exist. LeaseKeepAlive is a streaming call, but etcd also serves
-   * it for a single message (api/v3rpc/lease.go).
+   * Renews a lease. Returns its TTL in seconds, or 0 if the lease does not exist. LeaseKeepAlive is a streaming call, but etcd also answers
+   * it when it is sent as a single request (api/v3rpc/lease.go).
    */
   async renewLease(id: bigint): Promise<number> {
     return decodeKeepAlive(await this.#call('Lease', 'LeaseKeepAlive', encodeLeaseRevoke(id))).ttlSeconds;
@@ -206,7 +209,7 @@ export class EtcdKeys implements Disposable {
     return decodeKeysOfLease(await this.#call('Lease', 'LeaseTimeToLive', request));
   }
 
-  /** Watches through the endpoint in use. */
+  /** Opens a watch on the endpoint that this client currently uses. */
   watch(options: WatchOptions): Watch {
     return new Watch(this.#connections[this.#current]!, options, () => {});
   }

@@ -71,7 +71,7 @@ export class EtcdMember implements Disposable {
   #clusterId: bigint | undefined;
   #clusterKnownFrom = '';
 
-  /** The members of one cluster share their TLS `files`. */
+  /** `files` are the loaded TLS files, which the clients for all members of one cluster can share. */
   constructor(endpoint: string, access: EtcdAccess, files?: TlsFiles) {
     this.endpoint = endpoint;
     this.#access = access;
@@ -112,8 +112,9 @@ export class EtcdMember implements Disposable {
 
   /**
    * Rejects an endpoint that is a gRPC proxy with `--namespace`. Such a proxy strips its prefix from watch events, but passes snapshots
-   * through unchanged. The check sends a comparison without a key, which etcd rejects (v3rpc/key.go, checkTxnRequest). The proxy uses its
-   * prefix as the key (client/v3/namespace/kv.go), so there the request succeeds. The check writes nothing, and works on an empty cluster.
+   * through unchanged. The check sends a comparison without a key, which etcd rejects (v3rpc/key.go, checkTxnRequest). The proxy fills in
+   * its prefix as the key (client/v3/namespace/kv.go), so the request succeeds only through such a proxy. The check writes nothing, and
+   * works on an empty cluster.
    * @throws EtcdOpsError ETCD_NAMESPACED, or an error such as ETCD_UNREACHABLE if the check could not be made.
    */
   async requireWholeKeySpace(options: CallOptions = {}): Promise<void> {
@@ -129,14 +130,14 @@ export class EtcdMember implements Disposable {
     });
   }
 
-  /** Whether the key exists, as far as this member knows. */
+  /** Returns whether the key exists according to this member's local data, which may be stale. */
   async hasKey(key: Buffer, options: CallOptions = {}): Promise<boolean> {
     const answer = await this.#call('KV', 'Range', encodeRange({ key, countOnly: true, serializable: true }), options);
     this.#header(answer);
     return decodeRangeCount(answer) > 0;
   }
 
-  /** Number of live keys, as far as this member knows. */
+  /** Returns the number of existing keys according to this member's local data, which may be stale. */
   async countKeys(options: CallOptions = {}): Promise<number> {
     const request = encodeRange({ key: LOWEST_KEY, rangeEnd: LOWEST_KEY, countOnly: true, serializable: true });
     const answer = await this.#call('KV', 'Range', request, options);
@@ -173,7 +174,8 @@ export class EtcdMember implements Disposable {
     try {
       return await this.#hashKV(revision, options);
     } catch (error) {
-      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. It does hash it when asked for revision 0.
+      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. In that case, retry with revision 0, which
+      // means the newest revision and is accepted.
       const isNewest = isEtcdOpsError(error, 'ETCD_COMPACTED') && (await this.status(options)).revision === revision;
       const newest = isNewest ? await this.#hashKV(0, options) : undefined;
       if (newest?.revision !== revision) throw error;
@@ -250,7 +252,10 @@ export class EtcdMember implements Disposable {
     return keyCount;
   }
 
-  /** Returns all lease ids that this member knows. etcd holds its lessor lock during the call, so call it at most once per delta. */
+  /**
+   * Returns all lease ids that this member knows. etcd holds its lessor lock during the call, so call this method at most once for each
+   * delta that is uploaded.
+   */
   async leases(options: CallOptions = {}): Promise<bigint[]> {
     const answer = await this.#call('Lease', 'LeaseLeases', EMPTY_REQUEST, options);
     this.#header(answer);
@@ -286,7 +291,7 @@ export class EtcdMember implements Disposable {
     return new Watch(this.#connection, options, (header) => this.#checkCluster(header));
   }
 
-  /** Like `watch`, for a watch that starts far behind: see `SegmentedWatch`. */
+  /** Works like `watch`, but catches up faster from a revision far in the past. See `SegmentedWatch`. */
   watchSegments(options: SegmentedWatchOptions): SegmentedWatch {
     return new SegmentedWatch(this.#connection, options, (header) => this.#checkCluster(header));
   }

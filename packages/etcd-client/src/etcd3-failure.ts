@@ -2,7 +2,10 @@ import { status } from '@grpc/grpc-js';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { etcdFailure, type CallPlace } from './grpc/etcd-failure.ts';
 
-/** `EtcdError: 5 NOT_FOUND: etcdserver: ...`: gRPC's code, its name, and the text of the server. */
+/**
+ * Matches the error messages of the `etcd3` client, such as `EtcdError: 5 NOT_FOUND: etcdserver: ...`. They consist of the gRPC status
+ * code, its name, and the server's text.
+ */
 const GRPC_MESSAGE = /^(?:\w+: )?\d+ ([A-Z_]+): (.*)$/s;
 
 /** Translates an error of the `etcd3` client into the project's error codes. */

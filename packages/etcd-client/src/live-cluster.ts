@@ -27,7 +27,8 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
       for await (const page of throttled(pages, clock)) yield byName(page);
     },
-    // Unlike `scan`, this builds no map of each page, because a plan may list hundreds of thousands of names.
+    // This does not use `scan`, which builds a map for each page. That would be too costly, because an undelete may list hundreds of
+    // thousands of keys.
     names: async (prefix) => {
       const names: Buffer[] = [];
       for await (const page of throttled(keys.scan(prefix, { keysOnly: true }), clock)) {

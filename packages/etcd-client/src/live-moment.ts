@@ -18,7 +18,10 @@ import { PageScope } from './page-scope.ts';
 const PAGE_BYTES = 2 * 1024 * 1024;
 const PAGE_KEYS_FIRST = 16;
 const PAGE_KEYS_MAX = 5_000;
-/** If etcd had to count more keys than this for one page, the next pages request a smaller range. */
+/**
+ * For each page, etcd counts all keys up to the end of the requested range. If that count exceeds this limit, the next pages request a
+ * smaller range.
+ */
 const COUNTED_KEYS_MAX = 50_000;
 const ZERO = Buffer.alloc(1);
 
@@ -37,7 +40,7 @@ export class LiveMoment implements Moment {
   readonly #client: Etcd3;
   readonly #options: LiveMomentOptions;
 
-  /** Closes the client when it is disposed. */
+  /** The new object takes ownership of `client`, and closes it on disposal. */
   constructor(client: Etcd3, facts: MomentFacts, options: LiveMomentOptions = {}) {
     this.#client = client;
     this.facts = facts;

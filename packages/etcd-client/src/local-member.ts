@@ -26,7 +26,9 @@ interface LocalMember {
   processes: EtcdProcess[];
 }
 
-/** Returns what this host reveals about the member at an address, or undefined if the address belongs to another host. */
+/**
+ * Returns the local processes and other information about the member at an address, or undefined if the address belongs to another host.
+ */
 export async function findLocalMember(
   { target, socketPath }: EtcdAddress,
   proc = '/proc',

@@ -27,14 +27,17 @@ interface FolderRoom {
 export type MemberDisk =
   /** The disk was measured. `wal` is set if the WAL is on a separate file system. */
   | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
-  /** The disk of the data directory, or a disk that seems to hold the WAL, is under an inaccessible directory or reports no size. */
+  /**
+   * A disk could not be measured, because its directory is inaccessible or it reports no size. This applies to the disk of the data
+   * directory, and to a disk that seems to hold the WAL.
+   */
   | { kind: 'unmeasurable'; path: string; guess?: FolderRoom | undefined }
   /** The data directory was not found. `guess` is the fullest disk that may hold the data. */
   | { kind: 'not-found'; guess: FolderRoom | undefined };
 
 /**
  * Reads the free disk space of a member that runs on this host. etcd does not report disk space, so the result is undefined for members on
- * other hosts. `otherwise` is the last resort if the data directory is not found.
+ * other hosts. `otherwise` is a directory to measure as a last resort if the data directory is not found.
  */
 export async function readMemberDisk(
   endpoint: string,
@@ -51,8 +54,8 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Flags are never outdated, but they may be paths inside a container. A path under an inaccessible directory may also contain a symlink
-  // that this process cannot see.
+  // Prefer the directories from the member's flags, which are always current, but only if they exist here. They may be paths inside a
+  // container, or may contain a symlink that is hidden under an inaccessible directory. The recorded directories are then tried first.
   const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
   const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
@@ -67,7 +70,8 @@ export async function readMemberDisk(
     ...(local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : []),
     ...(otherwise === undefined ? [] : [otherwise]),
   ];
-  // Other programs keep their locks in /run, which is small.
+  // Guess the disk of the WAL from the file locks on this host. Skip /run: other programs keep their locks there, and it is so small that
+  // it would look like a nearly full disk.
   const locked = (locks?.likelyWals ?? [])
     .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));
@@ -102,7 +106,7 @@ async function readRooms(paths: readonly string[], mounts: Mount[]): Promise<Fol
 async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number | undefined> {
   const device = mountAt(resolveLinks(directory), mounts)?.device;
   const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);
-  // The parent directories of a path through /proc are unrelated to the real location, so they are not tried.
+  // If the path goes through /proc, do not try its parent directories, because they are unrelated to the real location.
   const others = isWithin(directory, '/proc') ? [] : [...parents, ...pointsOf(device, mounts)];
   for (const path of [directory, ...others]) {
     try {

@@ -17,7 +17,8 @@ const DATABASE = /\/snap\/db$/;
 const WAL_FILE = /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 
 /**
- * Lists the members of a cluster that run on this host. Returns undefined if none is found, but a member may be hidden from this process.
+ * Lists the members of a cluster that run on this host. Returns undefined instead of an empty list if none is found but this process may be
+ * unable to see all processes.
  */
 export async function findLocalMembers(names: readonly string[]): Promise<MemberFolders[] | undefined> {
   const all = await readEtcdProcesses(hostPath('/proc'));
@@ -63,8 +64,8 @@ function dataDirOf(database: string): string {
 }
 
 /**
- * Finds the path by which this process can reach another process's open file. Paths differ inside a container, so each of our mounts of
- * that file system is tried too.
+ * Finds the path by which this process can reach another process's open file. Paths differ inside a container, so every mount of the same
+ * file system that this process can see is tried too.
  */
 async function findFromHere(link: string, path: string, pid: string): Promise<string | undefined> {
   const theirs = mountAt(path, readMounts(pid));

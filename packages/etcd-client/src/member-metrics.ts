@@ -2,7 +2,9 @@ import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import { findLocalMetricsUrls } from './local-metrics-urls.ts';
 
-/** Every version has the quota among its metrics; only 3.6 and newer include it in the response of Status. */
+/**
+ * Matches the metric with the backend quota. Every etcd version has this metric, whereas the Status response has the quota only since 3.6.
+ */
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
 /**

@@ -62,7 +62,8 @@ export async function readMemberQuota(
   access: { tls?: EtcdTlsAccess | undefined },
   status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<Omit<MemberSettings, 'settings'>> {
-  // The first releases of 3.6 report 0 for the default.
+  // Fall back to the metric if the status has no quota or reports 0. The first releases of etcd 3.6 report 0 when the default quota
+  // applies.
   const quota = status?.quotaBytes || (await readQuotaMetric(endpoint, access, status?.memberId));
   return describeQuota(quota === 0 || !Number.isSafeInteger(quota) ? undefined : quota);
 }

@@ -16,12 +16,12 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   const { tls, auth, maintenanceAuth } = access;
   const addresses = access.endpoints.map((endpoint) => parseEndpoint(endpoint, tls));
   const login = auth === undefined && maintenanceAuth === undefined ? undefined : new ClientLogin(access);
-  // Passed on to the constructors of grpc-js clients, which also take interceptors.
+  // `etcd3` passes these options to the constructors of the grpc-js clients, which also accept interceptors.
   const grpcOptions = {
-    // This is the limit of etcd's own client (client/v3/options.go). A few values of the maximum request size would exceed gRPC's default
+    // Use the same response size limit as etcd's own client (client/v3/options.go). A few large values would already exceed gRPC's default
     // of 4 MiB.
     'grpc.max_receive_message_length': RECEIVED_BYTES_MAX,
-    // etcd publishes no configuration in the TXT records of DNS.
+    // Skip gRPC's lookup of a service configuration in DNS TXT records, because etcd publishes none.
     'grpc.service_config_disable_resolution': 1,
     // The client has one set of options for all hosts, so options for a single host are added here.
     channelFactoryOverride: (target: string, credentials: ChannelCredentials, given: ChannelOptions) =>
@@ -33,7 +33,7 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
     hosts: addresses.map(({ secure, target }) => `${secure ? 'https' : 'http'}://${target}`),
   };
   const { ca, cert, key } = readTlsFiles(tls ?? {});
-  // The client would use TLS for every address, also for http://.
+  // Set the credentials only if an address uses TLS. With credentials, the `etcd3` client uses TLS for every address, even for http://.
   if (addresses.some(({ secure }) => secure) && (ca !== undefined || cert !== undefined)) {
     options.credentials = {
       rootCertificate: Buffer.from(ca ?? getCACertificates().join('\n')),
@@ -41,7 +41,7 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
       ...(cert !== undefined && { certChain: Buffer.from(cert) }),
     };
   }
-  // Loaded on demand: it takes long to load, and few commands need it.
+  // The `etcd3` library is loaded on demand, because loading it is slow and few commands need it.
   const { Etcd3: Client } = await import('etcd3');
   const client = new Client(options);
   const close = client.close.bind(client);

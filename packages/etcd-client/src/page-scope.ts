@@ -1,8 +1,8 @@
 import { prefixRange } from '@etcd-ops/core';
 
 /**
- * Chooses the range end for the Range requests of a paginated read. For each page, etcd counts all keys up to the range end. A large range
- * is therefore narrowed to a prefix of the last key read, and widened again when that prefix is exhausted.
+ * Chooses the range end for the Range requests of a paginated read. For each page, etcd counts all keys up to the range end. That is slow
+ * for a large range, so the range is narrowed to a prefix of the last key read, and widened again when that prefix is exhausted.
  */
 export class PageScope {
   /** The exclusive range end for the next request, or undefined for no end. */
@@ -27,7 +27,8 @@ export class PageScope {
   /** Moves on to the keys after the current scope. Returns false at the end of the range. */
   widen({ wasEmpty }: { wasEmpty: boolean }): boolean {
     if (this.#depth === 0) return false;
-    // Long names share many bytes, so the steps grow while nothing is found.
+    // Shorten the prefix in growing steps while no keys are found. Long keys share many bytes, so steps of one byte would take many
+    // requests.
     if (!wasEmpty) this.#step = 1;
     this.#set(this.#depth - this.#step);
     this.#step *= 2;

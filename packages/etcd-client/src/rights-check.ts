@@ -19,8 +19,8 @@ interface Trial {
 }
 
 /**
- * One cheap test call for each permission. LeaseLeases is not tested, because it locks the lessor and needs no more than the watch does
- * (read permission on the leased keys, as of 3.5.30). The lease with id 1 does not have to exist.
+ * One cheap test call for each permission. LeaseLeases is not tested, because it takes etcd's lessor lock, and needs no permission beyond
+ * that of the watch (read permission on the leased keys, as of 3.5.30). The lease with id 1 does not have to exist.
  */
 const TRIALS: readonly Trial[] = [
   {

@@ -24,7 +24,7 @@ const TRAILER_BYTES = 32;
 export interface SnapshotBlocksOptions {
   signal: AbortSignal | undefined;
   silenceTimeoutMs: number;
-  /** See SnapshotOptions. */
+  /** Whether the buffers of blocks are reused. See `SnapshotOptions`. */
   recycle: boolean;
 }
 

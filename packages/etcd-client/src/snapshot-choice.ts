@@ -34,8 +34,8 @@ export function alarmsInStatus(statuses: readonly MemberStatus[]): EtcdAlarm[] {
 }
 
 /**
- * True when a CORRUPT alarm names no member. The periodic check of 3.4.23, 3.5.7 and newer raises it this way, because it compares only two
- * members at a time and cannot tell which of them is damaged. Source: server/etcdserver/corrupt.go.
+ * True when a CORRUPT alarm names no member. The periodic check of 3.4.23, 3.5.7 and newer raises the alarm without a member ID, because
+ * the check compares only two members at a time and cannot tell which of them is damaged. Source: server/etcdserver/corrupt.go.
  */
 export function isAnyoneCorrupt(alarms: readonly EtcdAlarm[]): boolean {
   return alarms.some(({ memberId, kind }) => memberId === 0n && kind === 'CORRUPT');

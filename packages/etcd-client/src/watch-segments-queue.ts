@@ -20,11 +20,14 @@ export interface QueuedResponse {
 export interface SegmentLimits {
   /** Revisions per segment. etcd sends up to 1,000 in one batch; with fewer, the rest of the batch would be discarded. */
   segmentRevisions: number;
-  /** Maximum number of segments that are open or waiting for their turn. */
+  /** The maximum number of segments that are being received or are waiting to be delivered. */
   segmentsMax: number;
-  /** Maximum bytes of responses that wait for their turn. */
+  /** The maximum total size of the responses that are waiting to be delivered. */
   bytesMax: number;
-  /** When no more than this many revisions are missing, the tail fetches them. */
+  /**
+   * If at most this many revisions are left to catch up on, no further segments are opened, and the final live watch (the tail) fetches
+   * them.
+   */
   tailRevisions: number;
 }
 
@@ -71,7 +74,8 @@ export class SegmentQueue {
     const first = this.#nextRevision;
     const isTail = this.headRevision - first < tailRevisions;
     if (isTail) {
-      // Live events must not pile up behind a segment that is still arriving.
+      // Open the live watch (the tail) only after all other segments are done. Otherwise live events would pile up in memory while an
+      // earlier segment is still arriving.
       if (this.#segments.length > 0) return undefined;
       this.#tailOpen = true;
     } else if (this.#segments.length >= this.#segmentsMax || this.#waitingBytes >= bytesMax) {
@@ -130,7 +134,7 @@ export class SegmentQueue {
       const { segment, bytes } = this.#segments.pop()!;
       this.#waitingBytes -= bytes;
       this.#nextRevision = segment.first;
-      // This many segments did not fit into memory, so fewer are opened in future.
+      // The responses of the open segments did not fit into memory, so lower the limit on the number of segments.
       this.#segmentsMax = Math.max(1, this.#segments.length);
       if (!segment.arrived) ended.push(segment.watchId);
     }

@@ -22,8 +22,8 @@ const NOTHING = Buffer.alloc(0);
 /**
  * A watch that catches up quickly from a revision far in the past. etcd sends each watch id 1,000 revisions per 100 ms cycle, and in each
  * cycle it reads all outstanding revisions again under its store lock. So this class requests them as many short segments, each with its
- * own watch id. All ids are created at once, because the more of them one cycle serves, the fewer cycles are needed. They share ONE stream,
- * so they cannot come from diverged histories.
+ * own watch id. All watch ids are created at once, so that each cycle serves many of them and fewer cycles are needed. They share ONE gRPC
+ * stream, so all segments come from the same member and cannot belong to diverged histories.
  *
  * The responses are put in order here, and the last id stays open for live events (the tail). The sink receives exactly what a plain watch
  * from the same revision would deliver.
@@ -184,7 +184,7 @@ export class SegmentedWatch {
 
   #refused(reason: string): void {
     const failure: CallStatus = { code: status.UNKNOWN, details: reason };
-    // Makes the next watch log in again.
+    // If etcd rejected the token, this call drops it, so that the next watch logs in again.
     this.#connection.watchNeedsLogin(failure);
     this.#end({ kind: 'error', error: this.#connection.failure(WATCH_METHOD, failure) });
   }

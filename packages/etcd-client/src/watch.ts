@@ -104,7 +104,10 @@ export class Watch {
     this.#end({ kind: 'aborted' });
   }
 
-  /** Requests a `progress` from etcd. Before etcd 3.4.25 and 3.5.8 the answer may overtake events. */
+  /**
+   * Requests a progress notification from etcd. Before etcd 3.4.25 and 3.5.8, the notification may arrive before the events of the
+   * revisions that it reports.
+   */
   requestProgress(): void {
     this.#call?.send(encodeWatchProgress());
   }
@@ -162,7 +165,7 @@ export class Watch {
     } catch (error) {
       this.#fail(error);
     }
-    // After an expired login, the call has been replaced.
+    // Do not continue reading if this call was replaced by a new one, which happens after a token has expired.
     if (!this.#ended && call === this.#call) this.#readNext();
   }
 
@@ -195,7 +198,8 @@ export class Watch {
     if (this.#loginAgain(failure)) return;
     const isRefusal = compactRevision === 0 && cancelReason !== '' && !this.#created;
     const error = this.#connection.failure(WATCH_METHOD, failure);
-    // A missing permission or leader is reported as an error with its own code, because it does not mean that history was lost.
+    // If etcd refused the watch because of a missing permission or leader, report an error with that code. Reporting a cancelled watch
+    // would wrongly suggest that history was lost.
     if (isRefusal && isEtcdOpsError(error) && error.code !== 'ETCD_FAILED') this.#end({ kind: 'error', error });
     else if (error.code === 'ETCD_NO_LEADER') this.#end({ kind: 'error', error });
     else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason: cancelReason });

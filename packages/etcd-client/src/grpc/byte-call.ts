@@ -15,11 +15,14 @@ const GOAWAY_TEXT_BYTES_MAX = 200;
 
 export interface ByteCallOptions extends CallHead {
   address: EtcdAddress;
-  /** Used when the address uses TLS. */
+  /** The TLS options, which are used only if the address requires TLS. */
   tls: TlsSocketOptions;
-  /** Timeout for TCP and TLS together. */
+  /** The timeout for the TCP connection and the TLS handshake together. */
   connectTimeoutMs: number;
-  /** The only request message, without gRPC's length prefix. If it is undefined, messages are sent later with `send`. */
+  /**
+   * The request message of a call that sends only one, without gRPC's length prefix. If it is undefined, messages are sent later with
+   * `send`.
+   */
   request: Buffer | undefined;
   /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
   windowBytes?: (() => number) | undefined;
@@ -122,7 +125,7 @@ export class ByteCall {
     const stream = this.#stream;
     stream.on('response', (headers) => {
       this.#status = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);
-      // The rest of an HTML page is not needed.
+      // If the headers already decide the outcome, end the call now. The body, such as a proxy's HTML error page, is not needed.
       if (this.#status !== undefined) this.#end(this.#status);
     });
     stream.on('trailers', (trailers) => {
@@ -147,7 +150,7 @@ export class ByteCall {
 
   /**
    * Frees the previous read buffer. Each socket read has its own buffer of up to 64 KiB, and its DATA frames are views of that buffer,
-   * delivered in order. So when a chunk of a new buffer arrives, the previous buffer is not needed any more. Leaving these buffers to the
+   * delivered in order. So when a chunk from a new buffer arrives, the previous buffer is not needed any more. Leaving these buffers to the
    * garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
    */
   #freeBefore({ buffer }: Buffer): void {
@@ -201,7 +204,7 @@ export class ByteCall {
     this.#connectTimer.clear();
     this.#pingTimer?.[Symbol.dispose]();
     this.#session.destroy();
-    // A session that is already closing would wait for a server that may never close its side.
+    // Destroy the socket directly. An HTTP/2 session that is already closing would wait for the server, which may never close its side.
     this.#socket.destroy();
     this.#options.onEnd(outcome);
   }

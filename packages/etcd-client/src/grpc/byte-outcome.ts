@@ -4,7 +4,7 @@ import type { CallStatus } from './etcd-failure.ts';
 
 type Outcome = readonly [status, string];
 
-/** Source: gRPC's doc/http-grpc-status-mapping.md. */
+/** Maps HTTP status codes to gRPC status codes. Source: gRPC's doc/http-grpc-status-mapping.md. */
 const BY_HTTP_STATUS: Readonly<Record<number, status>> = {
   400: status.INTERNAL,
   401: status.UNAUTHENTICATED,
@@ -16,7 +16,7 @@ const BY_HTTP_STATUS: Readonly<Record<number, status>> = {
   504: status.UNAVAILABLE,
 };
 
-/** Source: gRPC's doc/PROTOCOL-HTTP2.md, "Errors". */
+/** Maps the error codes of an HTTP/2 stream reset to gRPC status codes. Source: gRPC's doc/PROTOCOL-HTTP2.md, "Errors". */
 const BY_RESET: Readonly<Record<number, Outcome>> = {
   [constants.NGHTTP2_NO_ERROR]: [status.INTERNAL, 'the call ended without a status'],
   [constants.NGHTTP2_INTERNAL_ERROR]: [status.INTERNAL, 'the server reports an internal error'],

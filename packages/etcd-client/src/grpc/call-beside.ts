@@ -14,8 +14,9 @@ export interface CallBesideOptions extends CallHead {
 }
 
 /**
- * Makes a unary gRPC call over the HTTP/2 connection of an open stream, such as a watch, which saves a second connection. Neither delays
- * the other, because each has its own flow-control window. Returns undefined when the connection closed before a response.
+ * Makes a unary gRPC call over the HTTP/2 connection of an open stream, such as a watch, which saves a second connection. The call and the
+ * stream do not delay each other, because each has its own flow-control window. Returns undefined when the connection closed before a
+ * response.
  * @throws Error when the connection accepts no further call.
  */
 export function callBeside(

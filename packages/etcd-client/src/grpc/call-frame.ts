@@ -1,6 +1,6 @@
 import { sensitiveHeaders, type OutgoingHttpHeaders } from 'node:http2';
 
-/** Prefix of each message: a flag (compressed or not), and the length. */
+/** The size of the prefix of each gRPC message, which consists of a compression flag and the message length. */
 export const PREFIX_BYTES = 5;
 
 export interface CallHead {

@@ -31,7 +31,10 @@ export function credentialFor(call: string): CredentialName {
   return MAINTENANCE_CALLS.has(call) ? 'maintenance' : 'capture';
 }
 
-/** Returns whether the maintenance user may be allowed a call that etcd denied to the capture user. */
+/**
+ * Returns whether a call may need the role `root`. If etcd denies such a call to the capture user, it is worth retrying as the maintenance
+ * user.
+ */
 export function mayNeedRoot(call: string): boolean {
   return ONCE_ROOT_CALLS.has(call);
 }
@@ -44,9 +47,7 @@ export function rightNeeded(call: string): string {
   return OPEN_CALLS.has(call) ? 'a login' : 'read permission on the whole key space';
 }
 
-/**
- * Returns the credentials in the order in which to try them. The second is a fallback for hosts that do not have the password of the first.
- */
+/** Returns the etcd users to try, in order. The second user is a fallback for hosts that do not have the first user's password. */
 export function credentialsOf(access: EtcdAccess, name: CredentialName): EtcdAuth[] {
   const { auth, maintenanceAuth } = access;
   const ordered = name === 'maintenance' ? [maintenanceAuth, auth] : [auth, maintenanceAuth];

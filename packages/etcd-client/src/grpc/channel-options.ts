@@ -13,8 +13,8 @@ export const RECEIVE_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 export const KEEPALIVE_TIME_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 10_000;
 /**
- * An idle channel is closed after this time. While a watch is open, small calls use the watch's connection, and an unused channel would
- * waste about 100 KB per cluster.
+ * An idle channel is closed after this time. The channel is often idle, because small calls use the connection of an open watch, and
+ * keeping it open would waste about 100 KB per cluster.
  */
 const IDLE_TIMEOUT_MS = 15_000;
 const RECONNECT_BACKOFF_MIN_MS = 100;
@@ -30,7 +30,8 @@ export function channelOptions(): ChannelOptions {
     'grpc.client_idle_timeout_ms': IDLE_TIMEOUT_MS,
     'grpc.initial_reconnect_backoff_ms': RECONNECT_BACKOFF_MIN_MS,
     'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MAX_MS,
-    // Only the caller retries, members are connected to directly, and channels do not share connections.
+    // Turn off gRPC's own retries, proxy support and sharing of connections between channels. Retries are left to the caller, and each
+    // member is connected to directly.
     'grpc.enable_retries': 0,
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1,
@@ -39,7 +40,10 @@ export function channelOptions(): ChannelOptions {
   };
 }
 
-/** Returns the option that sets the TLS server name. Without it, grpc-js sends the host name as written, even with a final dot. */
+/**
+ * Returns the option that sets the TLS server name. Without it, grpc-js sends the host name as written, even if it ends with a dot, which
+ * etcd rejects.
+ */
 export function serverNameOption(target: string): ChannelOptions {
   const { servername } = serverNameOf({ target });
   return servername === undefined ? {} : { 'grpc.ssl_target_name_override': servername };
@@ -58,8 +62,8 @@ export function channelCredentials(
 
 /**
  * Wraps credentials so that closing the channel also aborts pending TLS handshakes. grpc-js does not abort them, because
- * `Http2SubchannelConnector.shutdown` closes only established sessions. The host of a frozen member accepts the connection and never
- * answers, so that socket would keep this process alive indefinitely.
+ * `Http2SubchannelConnector.shutdown` closes only established sessions. If a member is frozen, its host accepts the TCP connection but the
+ * handshake never completes, so the socket would keep this process alive indefinitely.
  */
 function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
   const create = secure['_createSecureConnector'].bind(secure);

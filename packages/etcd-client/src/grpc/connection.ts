@@ -32,9 +32,9 @@ export interface RpcMethod {
   name: string;
 }
 
-/** Error texts that already name the cause. */
+/** Matches connection errors whose text already names the cause, so that no TLS diagnosis is needed. */
 const NETWORK_TEXT = /ECONNREFUSED|ENOTFOUND|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|closed here/;
-const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the client closed the connection' };
+const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the connection was closed here, by the client' };
 const WATCH: RpcMethod = { service: 'Watch', name: 'Watch' };
 const AUTHENTICATE: RpcMethod = { service: 'Auth', name: 'Authenticate' };
 /**
@@ -49,7 +49,7 @@ const SMALL_READS: readonly string[] = [
   'Range',
   'Status',
 ];
-/** Makes etcd fail at once when the member knows no leader. */
+/** A call option that makes etcd fail the call immediately if the member has no leader. */
 export const REQUIRE_LEADER = { requireLeader: true } as const;
 /** Maximum time a login waits for a leader: an election takes one to two seconds with etcd's defaults. */
 const ELECTION_MS_MAX = 3_000;
@@ -171,12 +171,12 @@ export class EtcdConnection implements Disposable {
     return token;
   }
 
-  /** See `MemberLogins`. */
+  /** Returns whether etcd has rejected the token, so that a new login is needed. See `MemberLogins`. */
   needsLogin(failure: CallStatus, token?: CallToken): boolean {
     return this.#logins.needsLogin(failure, token);
   }
 
-  /** See `MemberLogins`. */
+  /** Works like `needsLogin`, for a watch that etcd refused. See `MemberLogins`. */
   watchNeedsLogin(failure: CallStatus, token?: CallToken): boolean {
     return this.#logins.watchNeedsLogin(failure, token);
   }
@@ -207,8 +207,8 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Returns an open stream whose connection a small call can share. Streams that were opened with older TLS files are skipped, because they
-   * are only kept until they end.
+   * Returns an open stream whose connection a small call can share. Streams that were opened with older TLS files are skipped, because
+   * their connections stay open only until those streams end.
    */
   #streamToShare(): MessageCall | undefined {
     const { material } = this.#channel;
@@ -220,12 +220,13 @@ export class EtcdConnection implements Disposable {
     const request = encodeAuthenticate(auth.username, await readPassword(auth));
     const deadline = performance.now() + ELECTION_MS_MAX;
     let answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
-    // At the first attempt, the member may not yet have noticed that it lost its leader. A second attempt reports that.
+    // After a timeout, try the login again. During the first attempt, the member may not yet have noticed that it lost its leader. The
+    // second attempt then reports the missing leader.
     if (!answer.ok && answer.failure.details.includes('request timed out')) {
       answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
     } else if (!answer.ok && answer.failure.code === status.DEADLINE_EXCEEDED) {
-      // A login that is queued behind a read waiting for the lost leader (etcd's linearizableReadLoop) can take twice etcd's timeout of 7
-      // s.
+      // Use a short timeout here. A login can take twice etcd's timeout of 7 s if it is queued behind a read that waits for the lost leader
+      // (etcd's linearizableReadLoop).
       const options = { ...REQUIRE_LEADER, timeoutMs: LEADER_ANSWER_MS_MAX };
       const again = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, options);
       if (again.ok || again.failure.code !== status.DEADLINE_EXCEEDED) answer = again;

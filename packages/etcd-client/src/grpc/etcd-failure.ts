@@ -5,7 +5,7 @@ import { EtcdOpsError, isInSecretFolder, isTimedOut, type LocalizedText, type Sp
 export interface CallStatus {
   code: status;
   details: string;
-  /** This client gave up on a call that etcd did not answer. */
+  /** True if this client gave up on the call because etcd did not answer in time. */
   isUnanswered?: boolean;
 }
 
@@ -53,7 +53,8 @@ const TLS_TEXT =
   /certificate|self.signed|\bssl\b|\btls\b|EPROTO|ERR_SSL|ERR_TLS|handshake|altname|unable to (verify|get)|wrong version number|CERT_/i;
 /**
  * Matches the errors for an invalid token. A JWT contains the auth revision at which it was issued, so any change of users or roles makes
- * it stale. The server's internal text (`in header`) becomes `of auth store` on the wire.
+ * it stale. That error has two wordings: the server's internal one (`in header`), and the one that it normally sends to clients (`of auth
+ * store`).
  */
 const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old|user name is empty/;
 const WRONG_PASSWORD = /authentication failed|user name not found/;
@@ -77,7 +78,8 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
 }
 
 function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
-  // A typed password lies in a temporary file, where the user cannot correct it.
+  // Do not mention the password file if the user typed the password. etcd-ops then keeps it in a temporary file, which the user cannot
+  // correct.
   if (passwordFile === undefined || isInSecretFolder(passwordFile)) {
     return { en: 'Check the user name and the password.', zh: '请检查用户名及其密码。' };
   }
@@ -145,7 +147,7 @@ function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
       // A timeout without a connection points to the network, not to etcd. grpc-js names the remote address only once it is connected.
       return isUnanswered === true || details.includes('remote_addr=') ? 'ETCD_TIMEOUT' : 'ETCD_UNREACHABLE';
     case status.UNAVAILABLE:
-      // A server that is stopping, or does not speak TLS, causes the same text.
+      // Do not report this as a TLS error, because a server that is stopping causes the same text as one that does not speak TLS.
       if (/disconnected before secure TLS/.test(details)) return 'ETCD_UNREACHABLE';
       return TLS_TEXT.test(details) ? 'ETCD_TLS' : 'ETCD_UNREACHABLE';
     case status.CANCELLED:

@@ -6,12 +6,15 @@ import type { CallToken } from './member-logins.ts';
 
 /** The only error text after which the `etcd3` client retries a call (see its lib/errors.js). */
 const EXPIRED = 'etcdserver: invalid auth token';
-/** Tokens are chosen by RPC method. Range selects the user that reads and writes keys, instead of the maintenance user. */
+/**
+ * The RPC method for which the token is requested. The method determines the etcd user, and Range selects the user that reads and writes
+ * keys instead of the maintenance user.
+ */
 const RANGE = { service: 'KV', name: 'Range' };
 
 /**
- * Handles the login for the `etcd3` client. That client's own login fails while etcd's authentication is disabled, and never rereads a
- * changed password.
+ * Handles the login for the `etcd3` client. The client's built-in login is not used, because it fails while etcd's authentication is
+ * disabled, and because it never rereads a changed password.
  */
 export class ClientLogin implements Disposable {
   readonly #connections: readonly EtcdConnection[];
@@ -34,7 +37,8 @@ export class ClientLogin implements Disposable {
           const found = await this.#token().catch(refusalOf);
           if (Array.isArray(found)) return end(...found);
           const { connection, token } = found;
-          // If the deadline has passed, grpc-js has already ended the call and would never report its status.
+          // If the deadline passed during the login, report the timeout here. grpc-js has then already ended the call, and would never
+          // report its status.
           if (Number(options.deadline ?? Infinity) <= Date.now()) {
             return end(status.DEADLINE_EXCEEDED, 'the login took too long');
           }
@@ -61,7 +65,7 @@ export class ClientLogin implements Disposable {
       try {
         return { connection, token: await connection.token(undefined, RANGE) };
       } catch (error) {
-        // Another member would refuse the same user, too.
+        // Do not try the next member after an authentication error, because it would refuse the same user too.
         if (tried === count || isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
         this.#current = (this.#current + 1) % count;
       }

@@ -23,8 +23,8 @@ export class Login {
   }
 
   /**
-   * Returns the token, and logs in if necessary. All waiting calls share one login, so no single caller can abort it. After a failed login,
-   * the next call tries again.
+   * Returns the token, and logs in if necessary. The login cannot be aborted, because all waiting calls share it. After a failed login, the
+   * next call tries again.
    */
   token(): Promise<string | undefined> {
     if (this.#pending !== undefined) return this.#pending;
@@ -44,7 +44,10 @@ export class Login {
     return pending;
   }
 
-  /** Drops a token that etcd rejected. A newer token is kept, because several calls may report the same old token one after another. */
+  /**
+   * Drops a token that etcd rejected. If the token has already been replaced, the new token is kept, because several calls may report the
+   * same rejected token one after another.
+   */
   forget(token: string | undefined): void {
     if (this.#settled && this.#token === token) this.#pending = undefined;
   }

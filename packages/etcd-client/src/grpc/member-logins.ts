@@ -10,7 +10,7 @@ export interface CallToken {
   /** Undefined when etcd's auth is disabled or no credential is given. */
   value: string | undefined;
   login: Login | undefined;
-  /** The token was issued before this call requested one, so it may be outdated. */
+  /** True if the token comes from an earlier login, so that it may have expired. */
   isReused: boolean;
 }
 
@@ -32,7 +32,7 @@ export class MemberLogins {
   readonly #logins = new Map<EtcdAuth, Login>();
   /** The user to log in as instead, for each credential whose password is not available on this host. */
   readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
-  /** Calls that this member denied to the capture credential. */
+  /** The names of the calls that this member denied to the capture user. They are made as the maintenance user from then on. */
   readonly #rootCalls = new Set<string>();
 
   constructor(access: EtcdAccess, authenticate: (auth: EtcdAuth) => Promise<string | undefined>) {
@@ -73,8 +73,9 @@ export class MemberLogins {
   }
 
   /**
-   * Drops a reused token after a call with it timed out. etcd blocks a call until its raft index reaches the index in the token
-   * (`isValidSimpleToken` in server/auth/simple_token.go), and a restore resets the raft index.
+   * Drops a reused token after a call with that token timed out, because the token may date from before a restore. etcd blocks a call until
+   * its raft index reaches the index in the token (`isValidSimpleToken` in server/auth/simple_token.go), and a restore resets the raft
+   * index.
    */
   noteFailure(failure: CallStatus, token: CallToken): void {
     if (failure.code === status.DEADLINE_EXCEEDED && token.isReused) this.#forget(token);

@@ -9,7 +9,10 @@ import type { CallStatus } from './etcd-failure.ts';
 import type { UnaryOutcome } from './unary-call.ts';
 
 export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'onData'> {
-  /** Receives one message, which is valid only during the call. The next one comes only after `readNext`. */
+  /**
+   * Receives one message, whose buffer is valid only until this callback returns. The next message is delivered only after `readNext` is
+   * called.
+   */
   onMessage(message: Buffer, isPart: boolean): void;
   /**
    * If set, a larger message is delivered in parts of about this size while it arrives. Each part consists of whole protobuf fields, and
@@ -38,7 +41,10 @@ export class MessageCall {
   /** Received bytes that have not been parsed yet. */
   #chunk: Buffer = NOTHING;
   #position = 0;
-  /** State of the current message: bytes read of its prefix, its length without earlier parts, and bytes collected so far. */
+  /**
+   * The state of the current message. The three fields count the bytes read of its prefix, its length without the parts already delivered,
+   * and the bytes collected so far.
+   */
   #prefixBytes = 0;
   #length = 0;
   #gathered = 0;
@@ -123,7 +129,10 @@ export class MessageCall {
     if (this.#prefixBytes === 0 || this.#ended) this.#free();
   }
 
-  /** Pauses only between two messages or parts: after the last delivered one, and before the next is requested. */
+  /**
+   * Pauses the stream, but only between two messages or parts, when the previous one has been delivered and the next has not been
+   * requested.
+   */
   #pause(): void {
     if (this.#prefixBytes === 0) this.#free();
     this.#paused = true;

@@ -26,8 +26,8 @@ export function openTcp(address: EtcdAddress): Socket {
 }
 
 /**
- * Opens a TLS connection to a member. The socket is ready when it emits `secureConnect`; in TLS 1.3 the server checks the client's
- * certificate after that.
+ * Opens a TLS connection to a member. The socket is ready when it emits `secureConnect`. With TLS 1.3, the server may still reject the
+ * client certificate after that event.
  */
 export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOptions): TLSSocket {
   const { host, port } = hostAndPort(address);

@@ -11,15 +11,18 @@ const PROBE_TIMEOUT_MS = 3_000;
 /** The first bytes of an HTTP/2 client (RFC 9113 part 3.4): connection preface and an empty SETTINGS frame. */
 const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
 
-/** Retry interval for new TLS files that the server does not accept. The server's own files may be replaced shortly afterwards. */
+/**
+ * The interval at which new TLS files are tried again if the server has rejected them. The server may accept them soon, once its own files
+ * have been replaced too.
+ */
 const RETRY_PERIOD_MS = 5_000;
 /** Minimum interval between two diagnoses of a failed handshake. */
 const DIAGNOSIS_PERIOD_MS = 2_000;
 /** Node.js's text for a server that closes the connection instead of answering the handshake. */
 const CUT_TEXT = /disconnected before secure TLS/;
 /**
- * Delay before a replaced channel is closed. Closing it fails the calls that are still waiting for its connection, and a working connection
- * never takes this long.
+ * The delay before a replaced channel is closed. Closing a channel fails the calls that are still waiting for it to connect, so the delay
+ * is longer than any successful connection takes.
  */
 const CLOSED_AFTER_MS = 20_000;
 
@@ -41,7 +44,10 @@ export class SecureChannel implements Disposable {
   #material: TlsMaterial | undefined;
   #trying = false;
   #nextTryMs = 0;
-  /** Fingerprints of new TLS files: those that failed a test, and those whose failure was reported. */
+  /**
+   * The fingerprint of the new TLS files that last failed a test. The next field has the fingerprint of the files whose failure was last
+   * reported.
+   */
   #tried = '';
   #reportedFingerprint = '';
   #diagnosedMs = -Infinity;
@@ -68,7 +74,7 @@ export class SecureChannel implements Disposable {
     return this.#channel;
   }
 
-  /** The TLS files for the next connection that is opened outside the channel. */
+  /** The TLS files to use for a separate connection, such as that of a watch or a snapshot. */
   get material(): TlsMaterial | undefined {
     this.#checkForNewTlsFiles();
     return this.#material;
@@ -84,7 +90,8 @@ export class SecureChannel implements Disposable {
       this.#diagnosis = this.#probe();
     }
     const found = await this.#diagnosis;
-    // The test may have found nothing because the server was too busy, but the server did close the first handshake.
+    // If the test found nothing, still report that the server closed the original handshake. The test may have been inconclusive because
+    // the server was too busy.
     return found ?? (this.#options.address.secure && CUT_TEXT.test(failure) ? this.#handshakeCut(failure) : undefined);
   }
 
@@ -96,7 +103,7 @@ export class SecureChannel implements Disposable {
     } catch (error) {
       if (address.secure && CUT_TEXT.test(String(error))) return this.#handshakeCut(error);
       if (address.secure) return isTlsText(error) ? tlsFailure(address.endpoint, error, tls) : undefined;
-      // A server that requests a client certificate speaks TLS.
+      // The endpoint was given without TLS. A TLS alert or a request for a client certificate shows that the server does use TLS.
       if (!/alert|certificate/i.test(String(error))) return undefined;
     }
     if (address.secure) return undefined;

@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '../access.ts';
 
-/** Minimum interval between two checks of the files; they are checked when calls are made. */
+/** The minimum interval between two checks for changed TLS files. The files are checked only when a call is made. */
 const CHECK_PERIOD_MS = 2_000;
 const READ_FAILURES: Readonly<Record<string, LocalizedText>> = {
   EACCES: { en: 'permission denied', zh: '没有权限' },
@@ -57,8 +57,8 @@ export class TlsFiles {
   }
 
   /**
-   * Checks the files if the interval has passed. Files are often replaced one after another, so files that do not match are an error only
-   * when they still do not match at the next check. Each error is reported once.
+   * Checks whether the TLS files have changed, if the check interval has passed. A certificate and its key are often replaced one after the
+   * other, so a mismatch is an error only if it persists until the next check. Each error is reported once.
    */
   poll(): EtcdOpsError | undefined {
     const nowMs = this.#now();
@@ -96,7 +96,8 @@ export class TlsFiles {
     const { caFile, certFile, keyFile } = this.#tls;
     const facts = [caFile, certFile, keyFile].map((path) => {
       if (path === undefined) return '';
-      // `statSync` alone would throw for an inaccessible directory, and `load` reports that with a better message.
+      // Call `existsSync` first, because `statSync` would throw if the directory is inaccessible. `load` reports that problem with a better
+      // message.
       const stat = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
       return stat === undefined ? 'none' : `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
     });

@@ -15,7 +15,10 @@ export interface UnaryCallOptions {
 
 export type UnaryOutcome = { ok: true; message: Buffer } | { ok: false; failure: CallStatus };
 
-/** One gRPC call with one message each way. It works below grpc-js's stream classes, so messages are plain bytes. Never rejects. */
+/**
+ * Makes a gRPC call with one request and one response. It bypasses the stream classes of grpc-js, so the messages are plain bytes. The
+ * promise never rejects.
+ */
 export function unaryCall({
   channel,
   path,
@@ -25,8 +28,8 @@ export function unaryCall({
   signal,
 }: UnaryCallOptions): Promise<UnaryOutcome> {
   return new Promise((resolve) => {
-    // No gRPC deadline is set, because it would also count the time in which this process is starved of CPU. Cancelling ends the call on
-    // the server just as well.
+    // No gRPC deadline is set, because it would also count the time in which this process is starved of CPU. The call is cancelled on
+    // timeout instead, which also ends it on the server.
     const call = channel.createCall(path, Infinity, null, null, null);
     const timer = new ResponseTimer(() => {
       const isUnanswered = channel.getConnectivityState(false) === connectivityState.READY;

@@ -16,15 +16,15 @@ const checkpointSchema = z.object({
   /** The target has every change of the source up to this revision. */
   revision,
   /**
-   * How many rows of the next revision are written, if it was too large for one transaction. 0 means an unknown number, so the revision is
-   * written again.
+   * How many rows of the next revision have been written, if that revision was too large for one transaction. 0 means that the number is
+   * unknown, so the whole revision is written again.
    */
   part: revision.exactOptional(),
   /** Set while all keys of the source are being copied at `revision`. Until the copy ends, the target has a mix of new and old keys. */
   copying: z.literal(true).exactOptional(),
   /**
-   * While copying: the source position that the target had reached before. The copy continues to exclude the changes that were skipped up
-   * to there.
+   * Set during a full copy. It is the position in the source that the target had reached before the copy began. Changes that the mirror
+   * skipped up to that position are also excluded from the copy.
    */
   skippedUpTo: z.object({ timeline, revision }).exactOptional(),
   /**
@@ -36,16 +36,22 @@ const checkpointSchema = z.object({
   observedMs: z.number().int().min(0).exactOptional(),
   /** A mirrored key that another client wrote at the target. It is set when the mirror stops for that reason. */
   changedKey: z.string().exactOptional(),
-  /** The value of `Orders.repair` that was last carried out. */
+  /** The value of the last repair request (`Orders.repair`) that the mirror has carried out. */
   repaired: z.string().exactOptional(),
   /**
    * The id of the mirror at this target, assigned at its first checkpoint. If the source has the same id, source and target are the same
    * cluster.
    */
   id: z.string().exactOptional(),
-  /** The revision of the target at which a restore wrote the first checkpoint. Any older mirror records were restored from the source. */
+  /**
+   * Set if the target was created by a restore. It is the target's revision at which the restore wrote the first checkpoint. Any mirror
+   * records with a lower revision were restored from the source's data, and do not belong to this mirror.
+   */
   restoredAt: revision.exactOptional(),
-  /** Set if the writing process keeps a heartbeat key while it runs. Version 0.2 does not, so its liveness is unknown. */
+  /**
+   * Set if the mirror process maintains a heartbeat key while it runs. Version 0.2 does not, so it is unknown whether such a process is
+   * running.
+   */
   givesSigns: z.literal(true).exactOptional(),
   /** The process that wrote this checkpoint. It lets a process distinguish its own transactions from those of another mirror process. */
   writer: z.string(),
@@ -79,9 +85,12 @@ const ordersSchema = z.object({
   version: z.literal(1),
   paused: z.boolean().exactOptional(),
   skips: z.array(skipSchema).max(SKIPS_MAX).exactOptional(),
-  /** Requests a comparison of the whole range that also fixes the differences. Each new value requests another comparison. */
+  /**
+   * Requests a comparison of the whole range that also fixes the differences. The value is only an identifier: setting a new value requests
+   * another comparison.
+   */
   repair: z.string().exactOptional(),
-  /** The mirror stops at this revision, or at the newest revision. */
+  /** The source revision at which the mirror is to stop and be promoted. `latest` means the newest revision. */
   promoteAt: z.union([revision, z.literal('latest')]).exactOptional(),
   /** The timeline of `promoteAt`. The default is the timeline that the mirror follows. */
   promoteTimeline: timeline.exactOptional(),
@@ -90,8 +99,8 @@ const ordersSchema = z.object({
 });
 
 /**
- * The operator's instructions to a mirror: pause, skip, repair or promote. They are stored in a key at the target, which every transaction
- * of the mirror checks.
+ * The operator's instructions to a mirror: pause, skip, repair or promote. They are stored in a key at the target. Every transaction of the
+ * mirror checks that this key is unchanged.
  */
 export type Orders = z.infer<typeof ordersSchema>;
 

@@ -9,7 +9,10 @@ import type { ReadableState } from './source-state.ts';
 export interface Difference {
   /** The key as it is named at the target. */
   key: Buffer;
-  /** `missing`: only the source has the key. `extra`: only the target has it. `value`, `lease`: both have it, and that part differs. */
+  /**
+   * How the key differs. `missing` means that only the source has it, and `extra` that only the target has it. `value` and `lease` mean
+   * that both have it, but with a different value or lease.
+   */
   kind: 'missing' | 'extra' | 'value' | 'lease';
   /** The value at the source; undefined for `extra`. */
   value: Buffer | undefined;

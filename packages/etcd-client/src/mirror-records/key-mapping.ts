@@ -13,7 +13,10 @@ export class KeyMapping {
   readonly prefix: Buffer;
   readonly toPrefix: Buffer;
 
-  /** @param prefix as `keyText` prints keys. */
+  /**
+   * Both prefixes are given in the format in which `keyText` prints keys.
+   * @param prefix as `keyText` prints keys.
+   */
   constructor(prefix: string, toPrefix: string) {
     this.prefix = keyBytes(prefix);
     this.toPrefix = keyBytes(toPrefix);

@@ -36,7 +36,7 @@ export function recordKey(mirror: string, source: bigint): Buffer {
   return Buffer.concat([leasePrefix(mirror), Buffer.from(hex(source))]);
 }
 
-/** Reads which leases a mirror has at the target, or had at one of its revisions. */
+/** Reads the mapping from source leases to target leases that a mirror has stored, either now or at a given revision of the target. */
 export async function readLeaseRecords(keys: EtcdKeys, name: string, revision = 0): Promise<LeaseRecord[]> {
   const prefix = leasePrefix(name);
   const records: LeaseRecord[] = [];

@@ -2,7 +2,7 @@ import type { Clock } from '@etcd-ops/core';
 
 /** The share of the time that etcd may spend on our reads while an operator is waiting for a copy or a command. */
 export const FOREGROUND_SHARE = 0.5;
-/** The share for a mirror's scheduled comparison, which runs in the background. */
+/** The share of the time that etcd may spend on the reads of a mirror's scheduled comparison, which runs in the background. */
 export const BACKGROUND_SHARE = 0.1;
 /** The shortest pause. Timers are not more precise than this, so shorter pauses are accumulated. */
 const PAUSE_MS_MIN = 1;

@@ -17,8 +17,8 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
 
 /**
  * Returns whether a partly written revision must be rolled back, because the mirror is to stop before that revision or to skip it. A large
- * revision is mirrored in several transactions, and `part` is set while it is incomplete. The result is false after earlier skips, because
- * the rollback resynchronises with the source, which would also apply the skipped changes.
+ * revision is mirrored in several transactions, and `part` is set while it is incomplete. The result is false if the mirror has skipped
+ * earlier changes. A rollback resynchronises the target with the source, and would therefore apply those skipped changes too.
  */
 export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;

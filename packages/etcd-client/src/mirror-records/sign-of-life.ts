@@ -12,7 +12,7 @@ const signSchema = z.object({
 
 /**
  * The heartbeat of a mirror process: a key at the target with a lease that the process renews. A lease needs no synchronised clocks, and
- * renewing it creates no revisions. The key also expires at a target that rejects writes.
+ * renewing it creates no revisions. The key expires even if the target rejects writes.
  */
 export type SignOfLife = z.infer<typeof signSchema>;
 

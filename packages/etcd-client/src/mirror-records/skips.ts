@@ -4,7 +4,8 @@ import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /**
  * Returns the skips that apply to a timeline. A skip is an operator's instruction to a mirror to omit one revision, or the deletions under
- * a prefix. Revision numbers repeat on a new timeline, so a skip names its timeline. Skips from older versions name none.
+ * a prefix. Revision numbers repeat on a new timeline, so a skip names its timeline. Skips that older versions of etcd-ops stored name no
+ * timeline.
  */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   return skips.flatMap((skip): Skip[] => {
@@ -15,8 +16,8 @@ export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
 }
 
 /**
- * Returns whether a skip of deletions is missing the source's newest revision, because the command that requested the skip could not read
- * it.
+ * Returns whether an instruction to skip deletions has no end revision (`upTo`) yet. That happens if the command that requested the skip
+ * could not read the source's newest revision.
  */
 export function lacksHead(skip: Skip): boolean {
   return !('revision' in skip) && skip.upTo === undefined;

@@ -81,8 +81,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns the last target revision that lies between two of the mirror's checkpoints, or 0 if there is none. Another client may have
-   * written to the mirrored range in that revision.
+   * Returns the newest revision of the target that another client wrote between two of the mirror's checkpoints, or 0 if there is none.
+   * That write may have changed the mirrored range.
    */
   get othersRevision(): number {
     return this.#othersRevision;
@@ -111,8 +111,8 @@ export class MirrorTarget {
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
     // The revision of a target decreases if the target was restored.
     this.#othersRevision = Math.min(this.#othersRevision, revision);
-    // A restored target may contain older instructions from a time when the source was itself a mirror target. They are ignored until the
-    // first run deletes them.
+    // Ignore instructions that are older than the restore that created this target. They were restored from the source, which may once have
+    // been a mirror target itself. The mirror's first run deletes them.
     const isCurrent = orders !== undefined && orders.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
     this.#orders = isCurrent ? decodeOrders(orders.key, orders.value) : NO_ORDERS;
     this.#ordersRevision = orders?.modRevision ?? 0;
@@ -157,7 +157,7 @@ export class MirrorTarget {
       if (outcome === 'too-large' || outcome === 'no-lease') return outcome;
       let written = revision;
       if (outcome === 'conflict') {
-        // An earlier attempt may have been applied, and only its response was lost.
+        // Check whether an earlier attempt of this transaction was applied, and only its response was lost.
         const [found] = await this.#keys.read([key]);
         if (found === undefined || found.modRevision === before || !found.value.equals(value)) return 'changed';
         written = found.modRevision;
@@ -171,8 +171,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Rewrites keys although the source has not changed. The checkpoint is written in the same transaction, so that the next process does not
-   * mistake this for a write by another client.
+   * Rewrites keys although the source has not changed. The checkpoint is written in the same transaction, so that the next mirror process
+   * does not mistake this transaction for a write by another client.
    */
   async rewrite(writes: readonly KeyWrite[]): Promise<WriteOutcome> {
     return await this.advance(writes, this.#checkpoint!);
@@ -183,7 +183,8 @@ export class MirrorTarget {
    * matter.
    */
   async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
-    // The guards are fixed before the first attempt, so that a retry fails once the checkpoint has moved on to another copy.
+    // Compute the transaction's conditions once, before the first attempt. A retry then fails if the checkpoint has changed in the
+    // meantime, for example because another full copy has begun.
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);

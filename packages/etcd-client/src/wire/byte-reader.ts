@@ -149,7 +149,10 @@ export function malformed(rule: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_FAILED', { message: `A message from etcd is malformed: ${rule}` });
 }
 
-/** Calls `visit` for each field, and skips the value if `visit` has not read it. A value has at least one byte. */
+/**
+ * Calls `visit` for each field, and skips the value if `visit` has not read it. An unread value is recognised by the unchanged position,
+ * because every value has at least one byte.
+ */
 export function forEachField(bytes: Buffer, visit: (field: number, reader: ByteReader) => void): void {
   const reader = new ByteReader(bytes);
   while (!reader.done) {

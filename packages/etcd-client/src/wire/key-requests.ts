@@ -29,7 +29,10 @@ export interface KeyWrite {
   lease: bigint;
 }
 
-/** Maximum overhead of one operation in addition to its key and value: the operation, its put, three fields and a lease. */
+/**
+ * The maximum number of bytes that encoding one operation adds to its key and value. It allows for six fields: the operation, the put
+ * inside it, three fields of the put, and the lease.
+ */
 const OPERATION_BYTES_MAX = 6 * FIELD_BYTES_MAX;
 
 /** Encodes a transaction that makes all writes, or none when a guard does not hold. */
@@ -46,7 +49,7 @@ export function encodeGuardedWrites(guards: readonly KeyGuard[], writes: readonl
       transaction.bytes(2, value);
     }
     transaction.bytes(1, key);
-    // RequestOp: 2 is a put, 3 a deletion.
+    // In a RequestOp, field 2 is a put and field 3 is a deletion.
     transaction.enclose(value === undefined ? 3 : 2, end);
     transaction.enclose(2, end);
   }
@@ -69,7 +72,7 @@ export function encodeRanges(questions: readonly RangeQuestion[]): Buffer {
   return transaction.finish();
 }
 
-/** With the id 0, etcd chooses one. */
+/** Encodes a LeaseGrant request. If `id` is 0, etcd chooses the lease ID. */
 export function encodeLeaseGrant(ttlSeconds: number, id = 0n): Buffer {
   return new ByteWriter().integer(1, ttlSeconds).integer(2, id).finish();
 }

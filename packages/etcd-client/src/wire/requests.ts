@@ -50,7 +50,7 @@ export interface WatchCreation {
   watchId?: number;
 }
 
-/** Encodes a watch without previous values. */
+/** Encodes a request to create a watch. The watch does not request previous values (`prev_kv`). */
 export function encodeWatchCreate({ startRevision, fragment, range, watchId = 0 }: WatchCreation): Buffer {
   const { key, rangeEnd } = range ?? ALL_KEYS;
   const creation = new ByteWriter()
@@ -103,7 +103,7 @@ export type MemberChange =
   | { kind: 'promote' | 'remove'; id: bigint }
   | { kind: 'update'; id: bigint; peerUrls: readonly string[] };
 
-/** Returns the call of the service `Cluster`, and its request. */
+/** Returns the name of the method in etcd's `Cluster` service that makes a membership change, and the encoded request. */
 export function encodeMemberChange(change: MemberChange): { name: string; request: Buffer } {
   const request = new ByteWriter();
   switch (change.kind) {

@@ -74,7 +74,8 @@ export class SnapshotScanner {
   #byte(byte: number): void {
     switch (this.#step) {
       case 'flag':
-        if (byte !== 0) throw malformed(byte === 1 ? 'it is compressed' : `${byte} is not a valid gRPC compression flag`);
+        if (byte !== 0)
+          throw malformed(byte === 1 ? 'it is compressed' : `${byte} is not a valid gRPC compression flag`);
         this.#expect('messageLength');
         return;
       case 'messageLength':
@@ -169,7 +170,8 @@ export class SnapshotScanner {
 
   #fieldBytes(length: number, isBlob: boolean): void {
     if (isBlob) {
-      // In protobuf, the last value of a repeated field wins, but the first blob has already been passed on.
+      // Reject a second blob field. Protobuf would use the last value of a field that occurs twice, but the first blob has already been
+      // passed on.
       if (this.#blobSeen) throw malformed('it has two blob fields');
       this.#blobSeen = true;
       this.lastBlobBytes = length;

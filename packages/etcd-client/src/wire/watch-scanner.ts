@@ -89,7 +89,7 @@ export class WatchScanner {
         readFact(facts, reader, tag);
       }
     }
-    // Releases the message: it may have many megabytes, and the next one may arrive hours later.
+    // Drop the reference to the message. It may have many megabytes, and the next message may arrive only hours later.
     reader.reset(NOTHING);
     this.#value.move(NOTHING, 0, 0);
     return facts;
@@ -123,8 +123,8 @@ export class WatchScanner {
   }
 
   /**
-   * Parses one KeyValue. This is the hottest loop of capture, so it uses plain indexes instead of the reader. Its comparisons are written
-   * to also fail for a missing byte.
+   * Parses one KeyValue. This is the hottest loop of capture, so it uses plain indexes instead of the reader. The comparisons are written
+   * so that they also fail if an index is past the end of the buffer.
    */
   #keyValue(start: number, end: number, tombstone: boolean): void {
     const reader = this.#reader;

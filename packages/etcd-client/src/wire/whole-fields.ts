@@ -2,12 +2,12 @@ import { WIRE_BYTES, WIRE_VARINT } from './byte-reader.ts';
 
 /**
  * Returns the length of the complete fields at the start of a partly received protobuf message. Splitting there gives two valid messages,
- * so a large response can be decoded while it arrives. Stops at any wire type other than varint or length-delimited, which etcd never
- * sends.
+ * so a large response can be decoded while it arrives. The scan stops at a field that is neither a varint nor length-delimited. etcd never
+ * sends such a field.
  */
 export function wholeFieldsLength(bytes: Buffer, available: number): number {
   let position = 0;
-  /** Infinity for a number that has not arrived completely. */
+  /** Reads a varint, or returns Infinity if it has not arrived completely. */
   const number = (): number => {
     for (let value = 0, scale = 1; position < available; scale *= 0x80) {
       const byte = bytes[position++]!;

@@ -7,7 +7,10 @@ import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
 const OUTPUT_BYTES_MAX = 1024 * 1024;
 const STDERR_SHOWN_MAX = 500;
-/** Timeout of a plugin that runs unattended, where it could wait for a login indefinitely. Interactive runs have no timeout. */
+/**
+ * The timeout of a credential plugin in a non-interactive process, where the plugin could otherwise wait for a login forever. Interactive
+ * runs have no timeout.
+ */
 const UNATTENDED_MS_MAX = 60_000;
 /** The name of the kubeconfig cluster extension whose contents are passed to the plugin. */
 const EXTENSION = 'client.authentication.k8s.io/exec';
@@ -96,7 +99,7 @@ export class ExecPlugin {
       else output += chunk;
     });
     child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (said = (said + chunk).slice(-STDERR_SHOWN_MAX)));
-    // A program that the plugin has started may keep the pipes open after the plugin was killed.
+    // If the plugin was killed, close its pipes. A program that the plugin started could otherwise keep them open.
     child.once('exit', (code) => code === null && child.stdio.forEach((stream) => stream?.destroy()));
     const [code, killedBy] = (await once(child, 'close').catch((error: unknown) => {
       if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: `${command} was cancelled` });

@@ -13,7 +13,7 @@ export class KubeUser {
 
   constructor({ cluster, user }: KubeContext, options: PluginOptions) {
     this.#user = user;
-    // client-go runs no plugin for a user who has another credential.
+    // Like client-go, do not run the credential plugin if the kubeconfig user also has another kind of credential.
     const other =
       user.token ?? user.tokenFile ?? user.username ?? user['client-certificate'] ?? user['client-certificate-data'];
     this.#plugin = user.exec && other === undefined ? new ExecPlugin(user.exec, cluster, options) : undefined;
@@ -69,7 +69,7 @@ export class KubeUser {
       ['Impersonate-Group', groups],
       ...extras,
     ] as const;
-    // Node sends each character of a header as one byte.
+    // Node.js sends each character of a header as one byte, so UTF-8 text must be converted to latin1 first.
     const utf8 = (value: string): string => Buffer.from(value).toString('latin1');
     return Object.fromEntries(
       all.filter(([, values]) => values.length > 0).map(([name, values]) => [name, values.map(utf8)]),

@@ -164,8 +164,8 @@ function noContext(
 }
 
 /**
- * Returns the URL of the API server. An address without a scheme means https if anything about TLS is set (`DefaultServerUrlFor` in
- * client-go).
+ * Returns the URL of the API server. An address without a scheme means https if any TLS option is set, as in `DefaultServerUrlFor` in
+ * client-go.
  */
 function serverOf(cluster: z.output<typeof clusterSchema>, user: KubeContext['user']): string | undefined {
   const { server } = cluster;

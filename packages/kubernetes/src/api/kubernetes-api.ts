@@ -96,8 +96,8 @@ export class KubernetesApi implements Disposable {
   }
 
   /**
-   * Connects with one context of a kubeconfig. Requests are retried while the API server is throttling. A client from `connect` does not
-   * retry, because the renewal of a Lease has a deadline.
+   * Connects with one context of a kubeconfig. This client retries requests while the API server is throttling. In contrast, a client from
+   * `connect` does not retry, because services use it to renew a Lease before a deadline.
    */
   static async open(context: KubeContext, options: PluginOptions): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');

@@ -63,8 +63,8 @@ function headerOf({ provider, name }: EncryptionKey): Buffer {
 }
 
 /**
- * Encrypts a value as an API server does. The nonce is a keyed hash of the path and content, as in SIV modes. It therefore differs for
- * different values, and computing a plan twice gives the same plan.
+ * Encrypts a value as an API server does. The nonce is a keyed hash of the path and content, as in SIV modes. The nonce therefore differs
+ * for different values, but the result is deterministic, so planning an undelete twice gives the same bytes.
  */
 export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8Array): Buffer {
   const { secret } = key;
@@ -76,8 +76,8 @@ export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8A
 }
 
 /**
- * Decrypts a value. Returns undefined if the value names another key or the secret is wrong. With aescbc, a wrong secret can also produce
- * random bytes.
+ * Decrypts a value. Returns undefined if the value names another key or the secret is wrong. With aescbc, a wrong secret may go undetected,
+ * and the result is then random bytes.
  */
 export function decryptValue(key: EncryptionKey, path: Uint8Array, value: Uint8Array): Buffer | undefined {
   const header = headerOf(key);

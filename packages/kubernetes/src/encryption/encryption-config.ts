@@ -30,7 +30,7 @@ const PLAIN_STARTS = ['k8s\0', '{"'].map((start) => Buffer.from(start));
  * later files only add retired keys for decryption. In all methods, `path` is the object's key in etcd.
  */
 export class EncryptionConfig {
-  /** Holds one instance for each distinct key, so that keys can be compared by identity. */
+  /** Holds one object for each distinct encryption key, so that keys can be compared with `===`. */
   readonly #keys = new Map<string, EncryptionKey>();
   /** The transformer for new writes, by `resource.group`, such as `secrets.` or `*.apps`. */
   readonly #writers = new Map<string, Transformer>();
@@ -68,7 +68,7 @@ export class EncryptionConfig {
     return names.map((name) => this.#writers.get(name)).find((writer) => writer !== undefined) ?? 'plain';
   }
 
-  /** Returns undefined for a value that is not encrypted, or that none of the keys decrypts. */
+  /** Decrypts a value. Returns undefined if the value is not encrypted, or if none of the keys decrypts it. */
   decrypt(path: Uint8Array, value: Uint8Array): Decrypted | undefined {
     for (const key of this.#keys.values()) {
       const plain = decryptValue(key, path, value);

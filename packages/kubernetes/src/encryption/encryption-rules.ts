@@ -36,7 +36,7 @@ const providerSchema = z
   .refine((provider) => Object.values(provider).filter((one) => one !== undefined && one !== null).length === 1);
 
 const configSchema = z.object({
-  // API servers before 1.13 called it EncryptionConfig.
+  // API servers before 1.13 used the kind `EncryptionConfig`.
   kind: z.enum(['EncryptionConfiguration', 'EncryptionConfig']),
   resources: z
     .array(z.object({ resources: z.array(z.string()).min(1), providers: z.array(providerSchema).min(1) }))

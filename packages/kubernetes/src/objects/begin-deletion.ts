@@ -4,8 +4,8 @@ import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
 /**
- * The finalizer by which the custom resources of a deleted CRD are removed. Source: REST.Delete in k8s.io/apiextensions-apiserver,
- * customresourcedefinition/etcd.go.
+ * The finalizer that makes the API server delete the custom resources of a deleted CRD. Source: REST.Delete in
+ * k8s.io/apiextensions-apiserver, customresourcedefinition/etcd.go.
  */
 const DEFINITION_CLEANUP = 'customresourcecleanup.apiextensions.k8s.io';
 const POD_GRACE_SECONDS = 30;

@@ -29,7 +29,10 @@ const MACHINE_ANNOTATIONS = [
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
 /** Finalizers that admission controllers add again automatically. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
-/** Finalizers that the sidecars of a CSI driver add and remove as the policy and the attachment of a volume change. */
+/**
+ * The finalizers that the sidecars of a CSI driver manage. The sidecars add and remove them when a volume's reclaim policy or attachment
+ * changes.
+ */
 const DRIVER_FINALIZER = /^external-(provisioner|attacher)[./]/;
 const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
@@ -46,8 +49,8 @@ export function cleanManifest(object: JsonObject): JsonObject {
   drop(metadata, SERVER_METADATA);
   dropWithin(metadata, 'annotations', MACHINE_ANNOTATIONS);
   keepWithin(metadata, 'finalizers', (finalizer) => !OWN_FINALIZER.test(textIn(finalizer)));
-  // A custom kind can have the name of a built-in kind, such as Knative's Service. The built-in kinds handled here have no dot in their API
-  // group.
+  // Check the API group too, because a custom kind can have the name of a built-in kind, such as Knative's Service. The built-in kinds
+  // handled here have no dot in their API group.
   const isBuiltIn = !textIn(manifest['apiVersion']).includes('.');
   const clean = isBuiltIn ? CLEANERS[textIn(manifest['kind'])] : undefined;
   const spec = objectIn(manifest['spec']);
@@ -75,13 +78,14 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     if (!isChosen('nodePort')) for (const port of listIn(spec['ports'])) drop(objectIn(port), ['nodePort']);
   },
   Secret: ({ manifest }) => {
-    // The token contains the uid of its old service account. A controller writes a new token into an empty Secret.
+    // Remove the data of a service account token, because the token contains the uid of the old service account. A controller writes a new
+    // token into an empty Secret.
     if (manifest['type'] === TOKEN_SECRET) drop(manifest, ['data']);
   },
   PersistentVolume: ({ metadata, spec }) => {
     keepWithin(metadata, 'finalizers', (finalizer) => !DRIVER_FINALIZER.test(textIn(finalizer)));
-    // The uid is set to empty instead of being omitted, so that `kubectl apply` clears it in a Released volume. Otherwise the volume would
-    // bind to no new claim.
+    // Set the uid in the volume's `claimRef` to an empty string instead of omitting it, so that `kubectl apply` clears the uid in a
+    // Released volume. Otherwise the volume could not bind to a new claim.
     const claim = objectIn(spec['claimRef']);
     if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });
   },

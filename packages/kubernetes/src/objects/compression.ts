@@ -34,7 +34,8 @@ export function decompress(value: Uint8Array): Buffer | LocalizedText {
     return refusal({ en: `has the unknown algorithm ${algorithm}`, zh: `使用了未知的算法 ${algorithm}` });
   }
   const content = algorithm === STORED ? body : inflate(body);
-  // A nested frame is rejected. An API server decompresses only once, but a value may pass through this function several times.
+  // Reject a compressed value inside a compressed value. An API server decompresses only once, whereas etcd-ops may pass a value through
+  // this function several times and would then read what the API server cannot.
   return Buffer.isBuffer(content) && isCompressed(content)
     ? refusal({ en: 'holds another compressed value', zh: '内又嵌套了压缩值' })
     : content;
@@ -58,7 +59,7 @@ function inflate(body: Buffer): Buffer | LocalizedText {
     });
   }
   const stream = body.subarray(last + 1);
-  // The chunk size is set because the result is a view of its chunk, and the default chunk would retain 16 KiB for each object.
+  // Set a small chunk size. The result is a view of zlib's output chunk, so the default size would keep 16 KiB in memory for each object.
   const options = { info: true, maxOutputLength: length, chunkSize: length + CHUNK_BYTES_MIN };
   try {
     // Node's type definitions do not include the result of the `info` option.

@@ -5,7 +5,7 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 
 export interface Converted {
   object: JsonObject;
-  /** False if an API server's conversion would give different fields. */
+  /** False if the result is only an approximation, because an API server would convert some fields differently. */
   isExact: boolean;
 }
 
@@ -51,7 +51,7 @@ function fitsInto(from: string, to: string): boolean {
   if (![from, to].every((type) => type.split('.').length === 3)) return false;
   const pair = `${from} ${to}`;
   if (!compatibilityCache.has(pair)) {
-    // The pair is cached as compatible first, because a message type may contain itself.
+    // Cache the pair as compatible before comparing its fields. That ends the recursion for a message type that contains itself.
     compatibilityCache.set(pair, true);
     const others = [...messageType(to).fields.values()];
     const fits = [...messageType(from).fields.values()].every(({ jsonName, shape, type }) =>

@@ -31,7 +31,8 @@ export interface DecodedFields {
 export function decodeFields(given: { apiVersion: string; kind: string; message: Uint8Array }): DecodedFields {
   const { apiVersion, kind, message } = given;
   const type = messageOfKind(apiVersion, kind);
-  if (type === undefined) throw new Error(`the fields of ${apiVersion} ${kind} are not known to this version of etcd-ops`);
+  if (type === undefined)
+    throw new Error(`the fields of ${apiVersion} ${kind} are not known to this version of etcd-ops`);
   const decoding: Decoding = { fields: 0, unknownFields: [] };
   const object = decodeMessage(message, type, { decoding, depth: 0, path: '' });
   return { object: { apiVersion, kind, ...object }, unknownFields: decoding.unknownFields };
@@ -129,9 +130,9 @@ function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string
 }
 
 /**
- * Keeps an unknown protobuf field under its number. Zero values of removed fields are dropped, because Kubernetes writes every non-pointer
- * field, such as the empty `clusterName` before 1.25. Zero values of newer fields are kept, because they can be settings, such as an
- * explicit `false`.
+ * Keeps an unknown protobuf field under its number. If the field was removed from Kubernetes and has its zero value, it is dropped, because
+ * API servers write such fields even when they are unset. An example is the empty `clusterName` before 1.25. If the field is newer than
+ * this version of etcd-ops, even a zero value is kept, because it can be a setting such as an explicit `false`.
  */
 function keepUnknown(
   object: JsonObject,

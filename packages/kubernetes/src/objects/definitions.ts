@@ -24,8 +24,8 @@ export function resourcesPrefixOf({ kind, kindPrefix, name }: ObjectLocation): s
 }
 
 /**
- * Returns all versions of a CRD, such as `example.com/v1`. An API server can decode them even if it does not serve them. The result is
- * undefined for an encrypted CRD.
+ * Returns all versions of a CRD, such as `example.com/v1`. Versions that are not served are included, because an API server can still
+ * decode them. The result is undefined for an encrypted CRD.
  */
 export function versionsOf(definition: StoredObject): string[] | undefined {
   if (!('object' in definition)) return undefined;

@@ -8,7 +8,10 @@ import type { JsonObject } from './stored-object.ts';
 
 /** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
-/** Field numbers: the object in runtime.Unknown, its metadata, and fields of ObjectMeta. */
+/**
+ * Protobuf field numbers. The first is that of the object in runtime.Unknown, and the second that of the object's metadata. The others are
+ * fields of ObjectMeta.
+ */
 const OBJECT = 2;
 const METADATA = 1;
 const GENERATION = 7;
@@ -82,7 +85,10 @@ function copyField(name: string, from: JsonObject, to: JsonObject): void {
   else to[name] = from[name];
 }
 
-/** Encodes an object as an API server stores JSON, with a final newline. A server that writes CBOR reads JSON, too. */
+/**
+ * Encodes an object as an API server stores JSON, with a final newline. JSON also works for an API server that stores CBOR, because such a
+ * server reads both.
+ */
 export function jsonValue(object: JsonObject): Buffer {
   return Buffer.from(`${formatJson(object)}\n`);
 }
@@ -188,7 +194,10 @@ export function withSpecText(value: Uint8Array, name: string, text: string): Buf
   return editObject(value, (message) => editField(message, spec.number, edit));
 }
 
-/** One edit of metadata in both encodings. `json` changes JSON in place; `isKept` and `added` filter and extend protobuf fields. */
+/**
+ * One edit of an object's metadata, described for both encodings. For JSON, `json` changes the metadata in place. For protobuf, `isKept`
+ * selects the fields to keep, and `added` has the fields to add.
+ */
 interface MetadataEdit {
   json: (metadata: JsonObject) => void;
   isKept: (field: Field) => boolean;

@@ -6,7 +6,10 @@ const MAGIC = Buffer.from('k8s\0');
 /** An upper bound for the length of an apiVersion or kind. */
 const NAME_BYTES_MAX = 1024;
 
-/** runtime.Unknown: field 1 = { apiVersion: 1, kind: 2 }, 2 = the object's own message. */
+/**
+ * The wrapper around a stored protobuf object (runtime.Unknown). Its field 1 has the apiVersion (field 1) and the kind (field 2), and its
+ * field 2 is the object itself.
+ */
 export interface Envelope {
   apiVersion: string;
   kind: string;

@@ -46,7 +46,7 @@ function compare(
   }
 }
 
-/** Returns undefined for a value without fields or items. */
+/** Returns the fields of an object or the items of a list, by name. Returns undefined for a value that has neither. */
 function partsOf(value: JsonValue | undefined): Map<string, JsonValue> | undefined {
   if (typeof value !== 'object' || value === null || isRawJSON(value)) return undefined;
   if (!Array.isArray(value)) return new Map(Object.entries(value));
@@ -61,7 +61,7 @@ function listItemName(item: JsonValue): string | undefined {
     : undefined;
 }
 
-/** Treats `{ name: DB_POOL, value: "40" }` as one setting. */
+/** Returns the value of a name and value pair such as `{ name: DB_POOL, value: "40" }`, so that the pair is compared as one setting. */
 function valueOf(item: JsonValue): JsonValue {
   if (listItemName(item) === undefined) return item;
   const { name: _, ...rest } = item as JsonObject;

@@ -4,8 +4,8 @@ import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /**
- * A managedFields entry that is this much older than the capture of a write is not attributed to that write. The margin allows for capture
- * lag and clock skew.
+ * If a managedFields entry is older than the captured write by more than this time, it is not attributed to that write. The margin allows
+ * for capture lag and clock skew.
  */
 const CAPTURE_DELAY_MS_MAX = 300_000;
 
@@ -18,15 +18,16 @@ interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
 /**
  * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kube-controller-manager (scale)`. The
  * result is empty if the manager cannot be determined: a write that only removes fields, or sets a deletionTimestamp, may leave no record.
- * Undelete and rollback write back old `managedFields` entries, which name earlier clients, so an entry is used only if it can be as recent
- * as the write.
- * Source: k8s.io/apimachinery, pkg/util/managedfields/internal/managedfieldsupdater.go and scalehandler.go.
+ * Undelete and rollback write back old `managedFields` entries, which name earlier clients, so an entry is used only if its time is
+ * consistent with the time of the write. Source: k8s.io/apimachinery, pkg/util/managedfields/internal/managedfieldsupdater.go and
+ * scalehandler.go.
  * @param before Undefined for the write that created the object.
  */
 export function managersOf(before: JsonObject | undefined, after: JsonObject, write: WriteFacts): string[] {
   const [known, entries] = [entriesOf(before), entriesOf(after)];
   if (before === undefined) {
-    // The API server gives each new object a new uid.
+    // The API server gives each new object a new uid. If the uid is the old one, the object was undeleted, and its managedFields name
+    // earlier clients.
     const isOld = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
     return isOld || entries.length > 1 || entries.some((entry) => precedes(entry, write))
       ? []
@@ -38,13 +39,14 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   const identities = new Set(known.map(identityOf));
   const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
-  // No entry has a new time. That happens because times have whole seconds, and entries of the subresource `scale` have no time. So this
-  // looks for the single manager that owns a changed field.
+  // No entry has a new time. That can happen because the times are rounded to seconds, and entries of the subresource `scale` have no time.
+  // In that case, look for the single manager that owns a changed field.
   const owns = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
   const [owner, ...others] = entries.filter(owns);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
-  // If a field returns to a manager whose time is unchanged, an old version of the object was written back.
+  // If the field's owner has changed but the new owner's entry has an old time, an old version of the object was written back. That owner
+  // did not make this write.
   const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
   return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
     ? [managerName(owner)]
@@ -65,8 +67,8 @@ function precedes(entry: JsonObject, { reachedMs = 0, isTimeClose }: WriteFacts)
 }
 
 /**
- * Returns whether a write has scaled a workload to zero. The subresource `scale` omits a 0, so the API server sees a removed field,
- * and records no manager for it.
+ * Returns whether a write has scaled a workload to zero. The subresource `scale` omits a replica count of 0, so the API server sees a
+ * removed field, and records no manager for it.
  */
 function isScaledToZero(before: JsonObject, after: JsonObject): boolean {
   const [old, fresh] = [before, after].map((object) => fieldAt(object, 'spec', 'replicas'));
@@ -98,7 +100,8 @@ function managerName(entry: JsonObject): string {
 
 /**
  * Returns whether a manager owns a field that differs between two versions.
- * @param owned A set of fields: `f:<name>` is a field, `k:<JSON>` the item of a list with those fields, `v:<JSON>` that value.
+ * @param owned The manager's fields in the FieldsV1 format. `f:<name>` is a field, `k:<JSON>` is the list item with those key fields, and
+ * `v:<JSON>` is the list item with that value.
  */
 function ownsChange(
   owned: JsonValue | undefined,

@@ -4,7 +4,10 @@ import table from './types.json' with { type: 'json' };
 export interface FieldType {
   number: number;
   jsonName: string;
-  /** `s` string, `i` whole number, `b` bool, `B` bytes, else the name of a message: `core.v1.PodSpec`. */
+  /**
+   * The field's type: `s` for a string, `i` for an integer, `b` for a bool, `B` for bytes, or the name of a message such as
+   * `core.v1.PodSpec`.
+   */
   type: string;
   shape: 'one' | 'list' | 'map';
   /** True if the field's own fields are inlined into the parent in JSON. */
@@ -24,9 +27,9 @@ export interface MessageType {
 const GROUPS: Readonly<Record<string, string>> = table.groups;
 const MESSAGES = new Map(Object.entries(table.messages));
 /**
- * Removed fields whose number is higher than that of every remaining field in their message. API servers wrote them in every object, even
- * when empty. For example, each NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all
- * releases from 1.9 on.
+ * The last field number of each message whose highest-numbered field was removed from Kubernetes. Without it, that field would look like a
+ * new, unknown field. API servers wrote such fields in every object, even when they were empty. For example, each NetworkPolicy stored by
+ * 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
  */
 const REMOVED_LAST: Readonly<Record<string, number>> = {
   'core.v1.EphemeralVolumeSource': 2,

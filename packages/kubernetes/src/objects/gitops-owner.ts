@@ -14,7 +14,10 @@ const FLUX_KINDS = [
   { group: 'helm.toolkit.fluxcd.io', kind: 'helmrelease', manager: 'helm-controller' },
   { group: 'kustomize.toolkit.fluxcd.io', kind: 'kustomization', manager: 'kustomize-controller' },
 ];
-/** Restricts the names taken from labels and annotations: any editor of the object controls them, and they end up in a printed command. */
+/**
+ * Matches the owner names that are accepted from labels and annotations. The names are restricted because anyone who can edit the object
+ * controls them, and they are printed as part of a shell command.
+ */
 const NAME = /^[a-z0-9][\w.-]{0,320}$/i;
 
 /** Finds an object's GitOps owner from the labels and annotations of Argo CD ("Resource Tracking" in its user guide) and Flux. */
@@ -25,8 +28,8 @@ export function gitOpsOwnerOf(object: JsonObject): GitOpsOwner | undefined {
   const tracked =
     mark('annotations', 'argocd.argoproj.io/tracking-id') || mark('labels', 'argocd.argoproj.io/instance');
   if (tracked !== '' || managers.some((manager) => /^argocd-(?:application-)?controller$/.test(manager))) {
-    // Helm charts set this label too, so it does not indicate Argo CD on its own. An Application outside Argo CD's namespace is named
-    // `<namespace>_<name>`.
+    // Use the label `app.kubernetes.io/instance` only for the name. Helm charts set it too, so it is no evidence of Argo CD. An Application
+    // outside Argo CD's namespace is named `<namespace>_<name>`.
     const name = (tracked || mark('labels', 'app.kubernetes.io/instance')).replace('_', '/');
     return { controller: 'Argo CD', name, pause: ['argocd', 'app', 'set', name || 'NAME', '--sync-policy', 'none'] };
   }

@@ -2,16 +2,19 @@ import { factsOf, fieldAt, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
 import type { JsonObject, StoredObject } from './stored-object.ts';
 
-/** Helm keeps each revision of a release in a Secret, or a ConfigMap, of this name. Source: helm/pkg/storage/storage.go. */
+/**
+ * Matches the name of a Helm release record, which is the Secret or ConfigMap in which Helm stores one revision of a release. Source:
+ * helm/pkg/storage/storage.go.
+ */
 const RECORD_NAME = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/;
 
 export interface ReleaseRecord {
-  /** `<namespace>/<name>` */
+  /** The release, as `<namespace>/<name>`. */
   release: string;
   revision: number;
 }
 
-/** Returns the release and revision that one of Helm's records stands for, or undefined for any other object. */
+/** Returns the release and revision that a Helm release record stores, or undefined for any other object. */
 export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): ReleaseRecord | undefined {
   const [, release, revision] = ((kind === 'Secret' || kind === 'ConfigMap') && RECORD_NAME.exec(name)) || [];
   return release === undefined ? undefined : { release: `${namespace}/${release}`, revision: Number(revision) };

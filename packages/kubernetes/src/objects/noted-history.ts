@@ -6,7 +6,8 @@ import type { JsonObject } from './stored-object.ts';
 
 const FIELDS_MAX = 10;
 /**
- * Size limit of the cache of previous values. When it is exceeded, the cache is cleared, and the next change of each object gets no note.
+ * The size limit of the cache of previous values. When the limit is exceeded, the cache is cleared, and the next change of each object gets
+ * no `ChangeNote`.
  */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
 /** The uids of this many keys are remembered, to recognize an object that was undeleted. */
@@ -29,7 +30,7 @@ export type NotedEntry = HistoryEntry & { note?: ChangeNote | undefined };
 type Write = Pick<HistoryEntry, 'key' | 'put'>;
 
 export interface NoteOptions {
-  /** Yields the writes before the first entry. They are read only if an object's previous value is needed. */
+  /** Yields the writes that precede the first entry of the history. They are read only if an object's previous value is needed. */
   earlier?: (() => AsyncIterable<Write> | Iterable<Write>) | undefined;
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
 }
@@ -83,7 +84,8 @@ export function changedFields(before: JsonObject, after: JsonObject): FieldChang
   return (own.length === 0 ? all : own)
     .toSorted((left, right) => sortRank(left) - sortRank(right))
     .map((change) =>
-      // The annotations of a Secret may repeat its data.
+      // For a Secret, report only the paths of changed fields. That applies to annotations too, because they may contain a copy of the
+      // Secret's data.
       after['kind'] === 'Secret' ? { path: change.path } : change,
     );
 }
@@ -110,7 +112,7 @@ class LastObjects {
     return this.#values.size === 0 ? undefined : this.#values.get(key.toString('latin1'));
   }
 
-  /** Returns the value, if it is a readable object. */
+  /** Records a write, and returns its value if that is a readable Kubernetes object. */
   set({ key, put }: Write): Buffer | undefined {
     const plain = put && (this.#decrypt?.(key, put.value) ?? put.value);
     const view = plain && Buffer.from(plain.buffer, plain.byteOffset, plain.length);
@@ -130,8 +132,8 @@ class LastObjects {
   }
 
   /**
-   * Adds the earlier values of keys that are not cached. A key that was deleted meanwhile gets its old value back, which is harmless: its
-   * next write has version 1.
+   * Adds the earlier values of keys that are not cached. A key that was deleted meanwhile gets its old value back, which is harmless: the
+   * next write of that key creates it, so no previous value is looked up.
    */
   fallBackOn(earlierObjects: LastObjects): void {
     for (const [name, value] of earlierObjects.#values) {

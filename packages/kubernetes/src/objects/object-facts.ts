@@ -5,7 +5,7 @@ export interface OwnerReference {
   kind: string;
   name: string;
   uid: string;
-  /** The owner made the object and manages it. */
+  /** True if this owner is the object's controller, which created the object and manages it. */
   isController: boolean;
 }
 
@@ -13,7 +13,7 @@ export interface OwnerReference {
 export interface ObjectFacts {
   uid: string;
   owners: readonly OwnerReference[];
-  /** Deletion has begun; the object waits for finalizers or its grace period. */
+  /** True if the object's deletion has begun, and is waiting for finalizers or for the grace period. */
   isBeingDeleted: boolean;
   labels: Readonly<Record<string, JsonValue>>;
 }
@@ -28,7 +28,7 @@ export function factsOf(object: JsonObject): ObjectFacts {
   };
 }
 
-/** Returns false for an encrypted object, whose state is unknown. */
+/** Returns whether an object has a deletionTimestamp. The result is false for an encrypted object, whose state is unknown. */
 export function isBeingDeleted(stored: StoredObject): boolean {
   return 'object' in stored && factsOf(stored.object).isBeingDeleted;
 }

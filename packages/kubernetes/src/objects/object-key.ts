@@ -1,9 +1,9 @@
 import { REGISTRY_PREFIX } from './registry-prefixes.ts';
 import { resourceAt } from './resources.ts';
 
-/** The object that a key belongs to. */
+/** Identifies the Kubernetes object that is stored under an etcd key. */
 export interface ObjectLocation {
-  /** As in `kubectl get`: `services`, `certificates`. */
+  /** The resource name as `kubectl get` accepts it, such as `services` or `certificates`. */
   plural: string;
   /** The API group, or `''` for the core group. For a built-in kind that has moved, it is the current group. */
   group: string;
@@ -23,8 +23,9 @@ export function normalPrefix(prefix: string): string {
 }
 
 /**
- * Reads `/registry/<resource>/[<namespace>/]<name>`, for other groups `/registry/<group>/<plural>/[<namespace>/]<name>`.
- * @param prefix as {@link normalPrefix} gives it.
+ * Parses the etcd key of a Kubernetes object. Built-in kinds use `/registry/<resource>/[<namespace>/]<name>`, and other API groups use
+ * `/registry/<group>/<plural>/[<namespace>/]<name>`.
+ * @param prefix The registry prefix, normalized by {@link normalPrefix}.
  * @returns undefined for keys that hold no object, such as `/registry/masterleases/10.0.0.1`, which is not of this form.
  */
 export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): ObjectLocation | undefined {

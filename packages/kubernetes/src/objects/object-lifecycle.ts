@@ -39,7 +39,7 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
 }
 
 /**
- * Returns whether an object has a deletionTimestamp. It is fast enough to run on every write of a day, because JSON and CBOR are decoded
+ * Returns whether an object has a deletionTimestamp. It is fast enough to scan a whole day of writes, because JSON and CBOR are decoded
  * only if they contain that field name.
  */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {

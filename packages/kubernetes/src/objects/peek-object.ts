@@ -38,7 +38,7 @@ export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectF
     : undefined;
 }
 
-/** False when the object certainly has no deletionTimestamp. */
+/** A quick test for a deletionTimestamp. It returns false only if the object certainly has none. */
 export function mayBeMarked(bytes: Buffer, start: number, end: number, form: ObjectForm): boolean {
   if (form === 'compressed') {
     const plain = withoutCompression(bytes.subarray(start, end));
@@ -51,7 +51,7 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
   }
   if (form !== 'protobuf') return form === 'text' && bytes.subarray(start, end).includes(FIELD_NAME);
   let [at, limit, depth] = [start + PROTOBUF_MAGIC.length, end, 0];
-  // Kubernetes writes fields in ascending order, and all of these have tags of one byte.
+  // This scan can be simple, because Kubernetes writes protobuf fields in ascending order, and all fields on the path have one-byte tags.
   while (at < limit) {
     const tag = bytes[at++]!;
     let number = 0;

@@ -14,11 +14,14 @@ import type { EncryptionAtRest, StoredObject } from './stored-object.ts';
 const VALUE_BYTES_MAX = 16 * 1024 * 1024;
 const OPENING_BRACE = 0x7b;
 const ENCRYPTED = /^k8s:enc:([^:]+):([^:]+):([^:]*):/;
-/** An upper bound for the combined length of the provider, version and key name. */
+/** An upper bound for the header of an encrypted value, which consists of the provider, the version and the key name. */
 const ENCRYPTION_HEADER_MAX = 1024;
 const [SPACE, COLON, TILDE] = [0x20, 0x3a, 0x7e];
 const AES_BLOCK_BYTES = 16;
-/** k3s and RKE2 end the name of a rotated key with its time, as in `aescbckey-2026-12-10T22:54:38Z`. */
+/**
+ * Matches the rest of a timestamp after its first colon. k3s and RKE2 end the name of a rotated key with a timestamp, as in
+ * `aescbckey-2026-12-10T22:54:38Z`.
+ */
 const REST_OF_TIME = /^\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 /** The tag of EncryptedObject.keyID, which is stored unencrypted (k8s.io/apiserver, kmsv2/v2/api.proto). */
 const KEY_ID_TAG = (2 << 3) | 2;
@@ -45,7 +48,7 @@ function readPlainObject(value: Uint8Array): StoredObject {
   } catch (error) {
     return {
       form: 'unreadable',
-      // The message of `JSON.parse` quotes the text around the error, which may be the value of a Secret.
+      // Do not pass on the message of `JSON.parse`. It quotes the text around the error, which may be the value of a Secret.
       problem: error instanceof SyntaxError ? 'it is not valid JSON' : describeError(error),
       apiVersion: envelope?.apiVersion,
       kind: envelope?.kind,
@@ -66,9 +69,9 @@ export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined 
 }
 
 /**
- * Returns the rest of an encryption key's name, from its first colon on. A colon also terminates the name, and the random bytes after it
- * may look like more of the name, so each provider needs its own heuristic. Source of the layouts: k8s.io/apiserver,
- * pkg/storage/value/encrypt.
+ * Returns the rest of an encryption key's name if that name contains a colon. This is ambiguous, because a colon also ends the name, and
+ * the ciphertext after it may look like more of the name, so each provider needs its own heuristic. Source of the layouts:
+ * k8s.io/apiserver, pkg/storage/value/encrypt.
  */
 function restOfKeyName(provider: string, rest: Uint8Array): string {
   const isEnd = (colon: number): boolean => {
@@ -91,7 +94,7 @@ function readKeyId(message: Uint8Array): string | undefined {
       scanner.skip();
     }
   } catch {
-    // A damaged value names no key.
+    // If the value is damaged, its key ID is left unknown.
   }
   return undefined;
 }

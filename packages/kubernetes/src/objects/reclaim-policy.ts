@@ -12,7 +12,8 @@ import type { JsonObject } from './stored-object.ts';
  */
 export const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
 /**
- * Annotates a volume that was already Released when it was switched to Retain. The annotation stays until an operator has checked the disk.
+ * The annotation for a volume that was already Released when it was switched to Retain, so that its disk may have been erased. The
+ * annotation stays until an operator has checked the disk.
  */
 export const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
 const RETAIN = 'Retain';
@@ -20,7 +21,10 @@ const RETAIN = 'Retain';
 const ERASING = ['Delete', 'Recycle'];
 
 const SNAPSHOTS = 'snapshot.storage.k8s.io';
-/** The names that differ between volumes and snapshots: two fields of the spec, two key folders, and the kind for kubectl (`word`). */
+/**
+ * The names that differ between PersistentVolumes and VolumeSnapshotContents. They are two field names in the spec, two etcd key folders,
+ * and the resource name for kubectl (`word`).
+ */
 const VOLUME_NAMES = {
   policy: 'persistentVolumeReclaimPolicy',
   reference: 'claimRef',
@@ -64,19 +68,19 @@ export function formerPolicyOf(volume: JsonObject): string | undefined {
   return ERASING.includes(former) && erasingPolicyOf(volume) === undefined ? former : undefined;
 }
 
-/** Returns the policies with which a volume outlives its claim. */
+/** Returns the change that switches a volume to Retain, so that it outlives its claim. `former` is recorded as its original policy. */
 export function keeping(former: string, wasReleased?: boolean): Policies {
   return { policy: RETAIN, former, wasReleased };
 }
 
-/** Returns the change that restores the original policy of a kept volume and removes both annotations. */
+/** Returns the change that restores the original policy of a volume that was switched to Retain, and removes both annotations. */
 export function returning(policy: string): Policies {
   return { policy, former: undefined, wasReleased: false };
 }
 
 /**
  * Returns true if the volume was switched to Retain too late, so a provisioner may already be deleting its disk. Once a provisioner has
- * begun, it never checks the policy again. Source: `deleteVolumeOperation` in sig-storage-lib-external-provisioner.
+ * begun to delete a disk, it never checks the policy again. Source: `deleteVolumeOperation` in sig-storage-lib-external-provisioner.
  */
 export function wasKeptLate(volume: JsonObject): boolean {
   return formerPolicyOf(volume) !== undefined && fieldAt(volume, 'metadata', 'annotations', WAS_RELEASED) === 'true';
@@ -139,7 +143,7 @@ export function isBound(volume: JsonObject): boolean {
   return namesIn(volume) === SNAPSHOT_NAMES || fieldAt(volume, 'status', 'phase') === 'Bound';
 }
 
-/** Returns the volume that a claim names; empty if it has none. */
+/** Returns the name of the volume that a claim refers to, or '' if there is none. */
 export function volumeNameOf(claim: JsonObject): string {
   const isSnapshot = claim['kind'] === 'VolumeSnapshot';
   return textIn(
@@ -147,11 +151,11 @@ export function volumeNameOf(claim: JsonObject): string {
   );
 }
 
-/** The claim that a volume names. */
+/** The claim that a volume is bound to or reserved for. */
 export interface ClaimReference {
   namespace: string;
   name: string;
-  /** Empty while the volume is only reserved for a claim of this name. */
+  /** The uid of the claim. It is empty while the volume is only reserved for a claim of this name. */
   uid: string;
   key: string;
   namespaceKey: string;

@@ -33,13 +33,15 @@ const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]
   Deployment: inTemplate,
   DaemonSet: inTemplate,
   ReplicationController: inTemplate,
-  // ReplicaSets without replicas are the history of a Deployment, and their references may be long obsolete.
+  // Ignore the references of a ReplicaSet with zero replicas. It is only an old revision of a Deployment, and its references may be long
+  // obsolete.
   ReplicaSet: (set) => (fieldAt(set, 'spec', 'replicas') === 0 ? [] : inTemplate(set)),
   Job: inTemplate,
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
   StatefulSet: (set) => [
     ...inTemplate(set),
-    // Optional, because the claims usually exist already, and each of them is checked for its own StorageClass.
+    // The StorageClasses of the claim templates are optional dependencies, because the claims usually exist already, and each claim is
+    // checked for its own StorageClass.
     ...objectsIn(fieldAt(set, 'spec', 'volumeClaimTemplates')).map((one) => ({ ...inClaim(one), isOptional: true })),
   ],
   PersistentVolumeClaim: (claim) => [inClaim(claim)],

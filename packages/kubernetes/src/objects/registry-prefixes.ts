@@ -14,13 +14,16 @@ export function prefixesOfCluster(prefix: string): readonly string[] {
   return prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix];
 }
 
-/** Every API server creates this namespace and refuses to delete it, so its key reveals the server's prefix. */
+/**
+ * The end of the etcd key of the namespace `default`. Every API server creates this namespace and refuses to delete it, so finding its key
+ * reveals the server's `--etcd-prefix`.
+ */
 export const REGISTRY_WITNESS = '/namespaces/default';
 
-/** The key of a namespace: its registry prefix, and its name. */
+/** Matches the etcd key of a namespace, and captures its registry prefix and its name. */
 export const NAMESPACE_KEY = /^(.*)\/namespaces\/([^/]+)$/s;
 
-/** The start of a namespace as protobuf, encrypted, as CBOR (its self-describing tag), or as JSON. */
+/** Matches the start of a stored Namespace object in any format: protobuf, encrypted, CBOR or JSON. */
 const STORED_NAMESPACE = /^k8s\W|^\u00D9\u00D9\u00F7|^\{.*"kind":\s*"Namespace"/s;
 
 /** The possible first bytes of a stored namespace. Checking them avoids converting most other values to text. */

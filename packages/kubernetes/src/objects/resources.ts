@@ -1,10 +1,10 @@
 import table from './types.json' with { type: 'json' };
 
-/** A kind as an API server stores it: `/registry/<path>/...`. */
+/** Describes how an API server stores the objects of one kind, under `/registry/<path>/`. */
 export interface StoredResource {
   /** The path under the registry prefix, such as `pods` or `services/specs`. */
   path: string;
-  /** As in `kubectl get`: `pods`, `services`. */
+  /** The resource name as `kubectl get` accepts it, such as `pods` or `services`. */
   plural: string;
   kind: string;
   /** The API groups, where `''` is the core group. A kind that has moved has several, with the current group last. */

@@ -6,7 +6,10 @@ import { pluralsOf, type StoredResource } from './resources.ts';
 /** The values of `--namespace`, `--kind` and `--name`. An omitted field matches everything. */
 export interface ObjectSelection {
   namespaces?: readonly string[] | undefined;
-  /** As `parseKindWord` reads them: `Deployment`, `svc`, `certificates.cert-manager.io`, `deploy/web`. */
+  /**
+   * The kinds in kubectl's syntax, such as `Deployment`, `svc`, `certificates.cert-manager.io` or `deploy/web`. `parseKindWord` parses
+   * them.
+   */
   kinds?: readonly string[] | undefined;
   names?: readonly string[] | undefined;
   /** Restricts the selection to these etcd keys. The caller computes them from a label selector. */
@@ -20,7 +23,7 @@ export interface ObjectSelection {
 export interface ObjectSelector {
   /** Only keys with one of these prefixes can be selected. The prefixes are sorted and do not overlap. */
   readonly prefixes: readonly string[];
-  /** Undefined when the key is not selected. */
+  /** Returns the object that a key belongs to, or undefined if the key is not selected. */
   select(key: string): ObjectLocation | undefined;
 }
 

@@ -1,7 +1,10 @@
 import { listIn, objectIn, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** Maps versions that API servers store but do not serve to the served version. Except for CRDs, both versions have the same fields. */
+/**
+ * Maps each API version that API servers store but do not serve to the version that they serve instead. Except for CRDs, both versions have
+ * the same fields.
+ */
 const SERVED: Readonly<Record<string, string | undefined>> = {
   'apiextensions.k8s.io/v1beta1': 'apiextensions.k8s.io/v1',
   'apiregistration.k8s.io/v1beta1': 'apiregistration.k8s.io/v1',

@@ -33,7 +33,7 @@ function timeOf(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
   return `${seconds}.${micros}Z`;
 }
 
-/** The bytes of field 1 are JSON. */
+/** Decodes a message whose field 1 contains JSON as bytes. */
 function jsonOf(bytes: Uint8Array): JsonValue {
   const raw = scalarsOf(bytes).get(1);
   return raw instanceof Uint8Array && raw.length > 0 ? parseJson(raw) : null;

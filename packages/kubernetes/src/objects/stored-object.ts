@@ -6,7 +6,7 @@ export interface JsonObject {
   [name: string]: JsonValue;
 }
 
-/** The value of one key below the registry. */
+/** The decoded value of an etcd key under the API server's prefix. */
 export type StoredObject =
   | {
       form: 'protobuf' | 'json' | 'cbor';
@@ -36,8 +36,8 @@ export interface EncryptionAtRest {
   provider: string;
   version: string;
   /**
-   * Name of the key or of the KMS plugin in the EncryptionConfiguration. A value of aesgcm or secretbox does not show where a name with
-   * colons ends, so such a name is cut at the first one, unless it ends with a time.
+   * The name of the key or of the KMS plugin in the EncryptionConfiguration. With aesgcm and secretbox, the end of a name that contains
+   * colons cannot be determined. Such a name is therefore cut at its first colon, unless it ends with a timestamp.
    */
   keyName: string;
   /** For KMS v2, this is the plugin's id of the key, which changes with each rotation. */

@@ -20,7 +20,7 @@ const EXTENSION_GROUPS = new Set(['admissionregistration.k8s.io', 'apiextensions
 /**
  * Returns the built-in resources of a cluster.
  * @param apiServices The names of the cluster's APIServices, such as `v1.apps`. An API server keeps one for each version that it serves. If
- * the backup has none, all stable versions are served.
+ * the backup has no APIServices, all stable versions are served.
  */
 export function builtInResources(apiServices: readonly string[]): ServedResource[] {
   return builtInKinds().flatMap(([apiVersion, kinds]) => {

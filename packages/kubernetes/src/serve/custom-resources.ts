@@ -13,7 +13,8 @@ export function customResources(stored: JsonObject): ServedResource[] {
   const spec = new Fields(definition['spec']);
   const versions = spec.list('versions').filter((version) => version.isTrue('served'));
   const needsWebhook = spec.text('conversion.strategy') === 'Webhook';
-  // Clients choose the newest version in discovery. If converting to that version needs a webhook, only the storage version is listed.
+  // If converting between versions needs a webhook, list only the storage version in discovery. Clients would otherwise choose the newest
+  // version, and this server cannot call the webhook.
   const isStoredOnly = needsWebhook && versions.some((version) => version.isTrue('storage'));
   const [group, plural, kind] = [spec.text('group'), spec.text('names.plural'), spec.text('names.kind')];
   const defaults = new Map(

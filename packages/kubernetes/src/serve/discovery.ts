@@ -2,8 +2,8 @@ import type { ServedResource } from './served-resource.ts';
 
 const VERBS = ['get', 'list', 'watch'];
 /**
- * The groups that are listed first. kubectl uses the first group that has a resource name, and prints `get all` in this order. Source:
- * apiVersionPriorities of kube-apiserver.
+ * The groups that are listed first. The order matters: if several groups have a resource of the same name, kubectl uses the first, and it
+ * prints `get all` in this order. Source: apiVersionPriorities of kube-apiserver.
  */
 const FIRST_GROUPS = ['', 'apiregistration.k8s.io', 'extensions', 'apps', 'events.k8s.io', 'autoscaling', 'batch'];
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
@@ -32,7 +32,10 @@ export function groupsOf(resources: readonly ServedResource[]): Group[] {
   return groups.sort((left, right) => rank(left) - rank(right));
 }
 
-/** Stable versions come before beta, alpha and other names, and higher numbers first. Source: CompareKubeAwareVersionStrings. */
+/**
+ * Orders API versions as Kubernetes does. Stable versions come first, then beta, alpha and other names, and higher numbers come before
+ * lower ones. Source: CompareKubeAwareVersionStrings.
+ */
 function compareVersions(left: string, right: string): number {
   const weightsOf = (version: string): number[] => {
     const [, major, stage, minor = 0] = VERSION.exec(version) ?? [];

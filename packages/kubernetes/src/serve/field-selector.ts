@@ -81,7 +81,7 @@ export function parseFieldSelector(selector: string): FieldRequirement[] {
 
 /**
  * Compiles the requirements of a field selector into a predicate.
- * @throws StatusError for a field that the kind does not offer, because it would match all objects or none.
+ * @throws StatusError for a field that the kind does not support, because such a selector would silently match all objects or none.
  */
 export function fieldMatcher(
   requirements: readonly FieldRequirement[],

@@ -60,12 +60,14 @@ export class MomentApi {
     const versionLength = root === 'api' ? 1 : 2;
     const apiVersion = rest.slice(0, versionLength).join('/');
     const target = targetOf(isApi ? rest.slice(versionLength) : []);
-    // Checked before the method: clients POST to `exec` and the like, and "read-only" would be the wrong explanation.
+    // Check the subresource before the HTTP method. Clients use POST for `exec` and similar subresources, and rejecting that as a write to
+    // a read-only API would give the wrong reason.
     if (LIVE_SUBRESOURCES.has(target.subresource ?? '')) throw neverStored(`${target.plural}/${target.subresource}`);
     if (request.method !== 'GET') return await this.#review(request);
     if (root === 'version') return json(await readVersion(this.#moment.objects));
     if (/^(?:healthz|livez|readyz)$/.test(root)) return { body: 'ok', contentType: 'text/plain' };
-    // client-go shows the reason of this failure only if it is plain text with the status 403.
+    // Reject a request for the OpenAPI schema with plain text and status 403, because client-go shows the reason to the user only in that
+    // form.
     if (root === 'openapi') {
       return { status: 403, body: noSchema(this.#moment.name)[this.#language], contentType: 'text/plain' };
     }
@@ -150,7 +152,7 @@ export class MomentApi {
     const limit = Number(query.get('limit'));
     const items: string[] = [];
     for await (const entry of selectEntries(this.#moment.objects, collection, omissions)) {
-      // The last page may be empty, which the API allows.
+      // A full page always gets a `continue` token. The last page may therefore be empty, which the Kubernetes API allows.
       if (items.push(form.item(entry)) === limit) {
         return form.list(items, { resourceVersion, continue: continueToken(entry.path) });
       }

@@ -8,7 +8,10 @@ import type { ServedResource } from './served-resource.ts';
 
 const META = 'meta.k8s.io/v1';
 
-/** Renders objects as JSON in the form that a client accepts. Each item becomes text at once, which takes less memory than its object. */
+/**
+ * Renders objects as JSON in the form that a client accepts. Each item is converted to text immediately, because the text takes less memory
+ * than the decoded object.
+ */
 export interface ObjectForm {
   /** Renders one object as a list item or a table row. */
   item: (entry: { path: string; object: JsonObject }) => string;
@@ -65,7 +68,7 @@ export function chooseForm(resource: ServedResource, request: FormRequest): Obje
   };
 }
 
-/** Returns the parameter `as` of the first JSON type in an Accept header; `''` stands for whole objects. */
+/** Returns the `as` parameter of the first JSON media type in an Accept header, or `''` if the client wants whole objects. */
 function acceptedForm(accept: string): string {
   for (const range of (accept || '*/*').split(',')) {
     const [type = '', ...parameters] = range.split(';').map((part) => part.trim());

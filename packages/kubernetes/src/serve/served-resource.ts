@@ -17,7 +17,7 @@ export interface ServedResource {
   shortNames: readonly string[];
   categories: readonly string[];
   isNamespaced: boolean;
-  /** Whether discovery lists it. */
+  /** Whether this version is listed in API discovery. */
   isAnnounced: boolean;
   /** The path of the objects under the registry prefix, such as `services/specs`. */
   path: string;

@@ -16,7 +16,7 @@ export interface ColumnSpec {
   priority?: number;
 }
 
-/** The columns of a kind by their headings, in order. `Name` comes first, unless it is among them. */
+/** The columns of a kind, by their headings and in order. A `Name` column is added at the start, unless the list has its own. */
 export type Columns = Readonly<Record<string, CellOf | ColumnSpec>>;
 
 export const NONE = '<none>';

@@ -184,7 +184,7 @@ function nodeAddress(type: string): CellOf {
       ?.text('address') ?? NONE;
 }
 
-/** Events that were written through the group events.k8s.io have only `eventTime`. */
+/** Returns when an event was first seen. Events that were written through the group events.k8s.io have only `eventTime`. */
 function firstSeen(event: Fields): string {
   return event.text('firstTimestamp') || event.text('eventTime');
 }

@@ -2,7 +2,7 @@ const [MINUTE, HOUR, DAY, YEAR] = [60, 3_600, 86_400, 365 * 86_400];
 const UNIT_SECONDS = { s: 1, m: MINUTE, h: HOUR, d: DAY, y: YEAR };
 type Unit = keyof typeof UNIT_SECONDS;
 
-/** The units of durations below each limit. Source: HumanDuration in k8s.io/apimachinery, pkg/util/duration. */
+/** The units in which a duration is shown, depending on its length. Source: HumanDuration in k8s.io/apimachinery, pkg/util/duration. */
 const STEPS: readonly (readonly [belowSeconds: number, unit: Unit, restUnit?: Unit])[] = [
   [2 * MINUTE, 's'],
   [10 * MINUTE, 'm', 's'],

@@ -59,7 +59,7 @@ export class Fields {
       .map((name) => [name, textIn(map[name])]);
   }
 
-  /** Reads a map whose names may contain dots. */
+  /** Returns one entry of the map at `path`. Use it for names that contain dots, which a path cannot express. */
   entry(path: string, name: string): string | undefined {
     const value = objectIn(this.value(path))[name];
     return typeof value === 'string' ? value : undefined;

@@ -5,7 +5,7 @@ import type { Fields } from './fields.ts';
 interface PodState {
   ready: string;
   status: string;
-  /** The statuses of the containers whose restarts count. */
+  /** The statuses of the containers that are included in the column `Restarts`. */
   counted: readonly Fields[];
 }
 
@@ -32,7 +32,7 @@ export const POD_COLUMNS: Columns = {
   }),
 };
 
-/** Three columns need the state, so it is computed once for each pod. */
+/** Returns the status summary of a pod. It is cached, because three columns need it. */
 function stateOf(pod: Fields): PodState {
   if (!states.has(pod)) states.set(pod, summarize(pod));
   return states.get(pod)!;

@@ -1,8 +1,8 @@
 const ACCIDENT_SUFFIX = '-all';
 
 /**
- * Returns the id of the accident (a quick series of deletions) that a deletion belongs to. The id is valid before the later deletions have
- * happened.
+ * Returns the id of the accident (a quick series of deletions) that a deletion belongs to. The id can be used even before the accident's
+ * later deletions have happened.
  */
 export function accidentId(deletionId: string): string {
   return deletionId + ACCIDENT_SUFFIX;

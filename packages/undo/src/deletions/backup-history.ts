@@ -39,8 +39,9 @@ export interface BackupHistoryOptions {
 }
 
 /**
- * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. A timeline is a history without
- * forks, and its `lineage` adds the older timelines from which it was restored. The last snapshot read stays open until disposal.
+ * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. A timeline is one linear history
+ * of revisions. `lineage` extends it with the older timelines from which the cluster was restored. The last snapshot read stays open until
+ * disposal.
  */
 export class BackupHistory implements AsyncDisposable {
   readonly lineage: Lineage;
@@ -53,7 +54,10 @@ export class BackupHistory implements AsyncDisposable {
   readonly #times = new Map<TimelineInventory, RevisionTimes>();
   #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
-  /** Opens the history for a search. Unlike the constructor, it also follows restores that no manifest records. Throws as `openLineage`. */
+  /**
+   * Opens the history for a search. Unlike the constructor, this also includes earlier timelines if no manifest records that the cluster
+   * was restored from them. Throws as `openLineage`.
+   */
   static async open(
     store: ObjectStore,
     inventory: Inventory,
@@ -119,14 +123,15 @@ export class BackupHistory implements AsyncDisposable {
       const prefix = isTombstone || !key.includes('/namespaces/') ? undefined : NAMESPACE_KEY.exec(key)?.[1];
       if (prefix !== undefined && !found.has(prefix) && isStoredNamespace(put().value)) found.add(prefix);
     });
-    // Objects in a namespace called `namespaces` have keys of the same form, so nested prefixes are dropped.
+    // Drop prefixes that are nested inside another prefix. They come from objects in a namespace called `namespaces`, whose keys look like
+    // those of Namespace objects.
     const all = [...found];
     return all.filter((prefix) => !all.some((outer) => prefix.startsWith(`${outer}/`) && outer !== ''));
   }
 
   /**
-   * Returns the TTLs that leases had at a revision. Clients may grant an id again with another TTL, so a record from another time says
-   * nothing. Leases without a record of that time have no entry.
+   * Returns the TTLs that leases had at a revision. Only the lease records from that time are used, because clients may grant the same ID
+   * again with another TTL. A lease without such a record has no entry.
    */
   async leaseTtls(leases: ReadonlySet<bigint>, revision: Revision): Promise<Map<bigint, number>> {
     const plan = this.#plans.find(({ after }) => after <= revision);
@@ -142,7 +147,7 @@ export class BackupHistory implements AsyncDisposable {
     const { leases: stored } = this.lineage.inventory.timelines.find(({ timeline }) => timeline === full.timeline)!;
     const objects = stored?.filter((one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity));
     take((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
-    // The record of a lease may be in the delta after the put that named it, so one more delta is read.
+    // Read one more delta, because a lease's TTL may be recorded in the delta after the put that first used the lease.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];
     for await (const { entry, found } of leasesOfDeltas(this.#store, deltas.toReversed(), this.#options)) {
       const isSettled =

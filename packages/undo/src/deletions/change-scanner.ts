@@ -26,7 +26,10 @@ import { timeAmong } from './revision-times.ts';
 
 /** The protobuf field tags of mvccpb.KeyValue. */
 const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
-/** The prefixes of API servers are learned from the first 64 objects, and then from every 64th. Their leases are written constantly. */
+/**
+ * The key prefixes of API servers are detected from the first 64 objects, and after that from every 64th object. Sampling is enough,
+ * because every API server constantly writes Lease objects.
+ */
 const LEARN_INTERVAL = 64;
 const REMEMBERED_MAX = 500_000;
 /** Beyond `eventsMax`, only a sample of the tombstones is kept. The sampling interval doubles after this many samples. */
@@ -34,13 +37,19 @@ const SAMPLES_A_STEP = 512;
 
 export interface ScannerOptions {
   /**
-   * Keeps earlier writes in memory, to know the lease or the owners of a deleted key. This is costly, and meant for callers that cannot
-   * query the cluster.
+   * Whether to keep earlier writes in memory, so that the lease or the owners of a deleted key are known. This is costly, and is meant for
+   * callers that cannot query the cluster.
    */
   remembers: boolean;
-  /** Limits memory. Beyond this number of events, only a sample of the tombstones is kept, and all tombstones of namespaces and CRDs. */
+  /**
+   * Limits memory use. Beyond this number of events, only a sample of the tombstones is kept. The tombstones of namespaces and CRDs are
+   * always kept.
+   */
   eventsMax?: number;
-  /** Puts the tombstones of work queues (folders with constant churn) in `queueTombstones` instead of `events`, up to twice `eventsMax`. */
+  /**
+   * Collects the tombstones of work queues in `queueTombstones` instead of `events`, up to twice `eventsMax`. A work queue is a key folder
+   * in which keys are constantly created and deleted.
+   */
   setsQueuesApart?: boolean;
 }
 
@@ -55,7 +64,7 @@ export class ChangeScanner {
   /** The last write of each leased key, and the first write of each Kubernetes object. */
   readonly #remembered: Map<string, KeyEvent> | undefined;
   readonly #eventsMax: number;
-  /** The objects whose deletionTimestamp, their *mark*, is already among the events. Their later writes are skipped. */
+  /** The objects for which the write that set the deletionTimestamp is already in `events`. Their later writes are skipped. */
   readonly #marked = new Set<string>();
   readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
@@ -104,7 +113,7 @@ export class ChangeScanner {
     for (const { revision } of events.concat(queueTombstones)) {
       const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
       if (time === undefined) continue;
-      // The revisions of one frame share an object.
+      // Revisions that were received together have equal times. They share one time object, to save memory.
       const isSame =
         previous?.ms === time.ms && previous.earliestMs === time.earliestMs && previous.isClose === time.isClose;
       if (previous === undefined || !isSame) previous = time;
@@ -124,7 +133,10 @@ export class ChangeScanner {
     return { first, last, events, queueTombstones, times: seen, creations, registries, ...(omitted && { omitted }) };
   }
 
-  /** A queue deletes one key per revision. Several tombstones in one revision come from a range delete or an expired lease. */
+  /**
+   * Returns whether a tombstone is the routine work of a queue. A queue deletes one key per revision, so several tombstones in one revision
+   * must come from a range delete or an expired lease.
+   */
   #isQueueTombstone(block: RowBlock, row: number): boolean {
     if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
     const isAlone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
@@ -175,7 +187,8 @@ export class ChangeScanner {
     }
     if (form === undefined) {
       if (isCreation) this.#addCreation(data, block.main(row));
-      // Only the cluster can tell whether a leased key has expired.
+      // Keys with a lease are not counted as queue entries, because only the running cluster can show whether such a key expired or was
+      // deleted.
       if (isCreation && !isLeased) this.#queues?.created(data, this.#key);
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;

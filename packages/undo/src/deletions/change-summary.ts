@@ -17,7 +17,7 @@ export interface KeyEvent {
   key: string;
   /** It is undefined for a tombstone. */
   write?: KeyWrite | undefined;
-  /** The size of the value of an encrypted namespace or CRD. It is not written to the stored summary. */
+  /** For an encrypted namespace or CRD, the size of its value. This field is not written to the stored summary. */
   hiddenBytes?: number | undefined;
 }
 
@@ -28,24 +28,27 @@ export interface ChangeSummary {
   /** The tombstones, and the writes that explain them. Such a write may be older than `first`. */
   events: KeyEvent[];
   /**
-   * The deletions in folders that get new keys as fast as they lose them, such as work queues. They never raise an alarm, so they are kept
-   * out of `events`, which spares the review most of its work on such a cluster. A stored summary has them among its events.
+   * The deletions in folders where keys are created as fast as they are deleted, such as work queues. They never raise an alarm. Keeping
+   * them out of `events` saves the uploader's check for mass deletions most of its work on such a cluster. In a stored summary, they are
+   * among the `events`.
    */
   queueTombstones?: KeyEvent[] | undefined;
-  /** When the revisions of tombstones and deletionTimestamps were seen. */
+  /** The times at which the revisions with tombstones and deletionTimestamps were captured. */
   times: Map<Revision, RevisionTime>;
   /** The hashes of the keys that were created, in entries of `CREATION_BYTES`. */
   creations: Buffer;
   /** Prefixes below which API servers keep their objects. */
   registries: string[];
   /**
-   * Set if the scanner exceeded its limit: for a tombstone in `events`, how many tombstones after it were omitted. Such a summary is not
-   * stored.
+   * Set if the scanner exceeded its event limit and kept only a sample. It maps each tombstone in `events` to the number of tombstones that
+   * were omitted after it. Such a summary is not stored.
    */
   omitted?: ReadonlyMap<string, number> | undefined;
 }
 
-/** The two halves of a `KeyHash`, and the low 32 bits of the revision: u32 each. */
+/**
+ * The size of one entry in `creations`. It has three 32-bit numbers: the two halves of a `KeyHash`, and the low 32 bits of the revision.
+ */
 export const CREATION_BYTES = 12;
 
 export function isEmptySummary({ events, creations }: ChangeSummary): boolean {

@@ -5,8 +5,9 @@ import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletionScope } from './deletion-types.ts';
 
 /**
- * Converts a selection to the scope of a search for deletions, which finds the newest deletion of each *target*. Each named key,
- * named object and namespace is a target of its own. A prefix is one target, and so are the kinds of a namespace.
+ * Converts the user's selection to the scope of a search for deletions. The search finds the newest deletion of each *target*. Each key,
+ * object or namespace that the user specified by name is a separate target. A prefix is one target, and so is a selection of kinds within
+ * one namespace.
  */
 export function scopeOf(selected: ResolvedSelection): DeletionScope {
   const registries = selected.registryPrefixes.map(normalPrefix);
@@ -38,7 +39,8 @@ function objectTargets(
   const targetName = (object: ObjectLocation): string | undefined => {
     const { kind, plural, name } = object;
     const isOwnNamespace = namespaces !== undefined && kind === 'Namespace';
-    // The Namespace object is selected only because the objects in it need it.
+    // The Namespace object belongs to the target only if the whole namespace was selected. Otherwise it is included only because the
+    // selected objects need it.
     if (isOwnNamespace) return isWhole ? name : undefined;
     const namespace = namespaces === undefined ? [] : [object.namespace];
     return [...namespace, ...(isNamed && kinds !== undefined ? [plural] : []), ...(isNamed ? [name] : [])].join('/');

@@ -8,17 +8,23 @@ import type { SelectionWords } from '../undelete/resolve-selection.ts';
  * one character for each byte.
  */
 export interface DeletionScope {
-  /** Contains the selected keys, and the registries in which the causes of their deletion may be. */
+  /**
+   * The key range to search. It covers the selected keys, and the API server prefixes under which the objects that caused their deletion
+   * may be.
+   */
   range: KeyRange;
   /** Returns the target that a key belongs to; undefined when it is not selected. Each target has deletions of its own. */
   targetOf: (key: string) => string | undefined;
   /** The search ends when this many targets have a deletion. */
   targetCount: number;
-  /** Whether the targets were named one by one. Their last removal then counts, whatever caused it. */
+  /**
+   * Whether the user specified each key or object by name. If so, its last removal counts as a deletion, even if an expired lease or a
+   * controller caused it.
+   */
   isNamed: boolean;
-  /** Empty when no selected key can be a Kubernetes object. */
+  /** The key prefixes of the API servers. The list is empty if no selected key can be a Kubernetes object. */
   registryPrefixes: readonly string[];
-  /** The API server's keys, which show the owners and the deletionTimestamp of encrypted objects. */
+  /** The API server's encryption keys. They are needed to read the owners and the deletionTimestamp of encrypted objects. */
   encryption?: EncryptionConfig | undefined;
 }
 
@@ -32,22 +38,27 @@ export interface HistoryRow {
 
 export type VisitRow = (row: HistoryRow) => void;
 
-/** The revisions above `after`, up to `to`, with the state that they start from. */
+/** A part of the history: the revisions above `after` and up to `to`, together with the state at `after`. */
 export interface HistorySegment {
   after: Revision;
   to: Revision;
   /** Visits the rows of these revisions, oldest first. */
   changes(range: KeyRange, visit: VisitRow): Promise<void>;
-  /** Works like `changes`, but first visits earlier rows: at least the last row of each of `keys` that existed at `after`. */
+  /**
+   * Works like `changes`, but first visits earlier rows. For each of `keys` that existed at `after`, these include at least its last row.
+   */
   lives(range: KeyRange, keys: ReadonlySet<string>, visit: VisitRow): Promise<void>;
 }
 
 /** The removal of a key, which ends one *life* of it: the span from its creation to its tombstone. */
 export interface Removal {
   key: string;
-  /** The revision that set the object's deletionTimestamp or Helm's mark `uninstalling`, otherwise that of the tombstone. */
+  /**
+   * The revision at which the removal began. That is the write that set the object's deletionTimestamp or Helm's status `uninstalling`, or
+   * else the tombstone.
+   */
   began: Revision;
-  /** Undefined while the object waits for finalizers. */
+  /** The revision of the tombstone, or undefined if the object is still waiting for finalizers. */
   ended: Revision | undefined;
   /** The revisions of the key's first and last write before `began`, or 0 if unknown. */
   created: Revision;
@@ -58,21 +69,24 @@ export interface Removal {
 
 export interface RemovedObject {
   location: ObjectLocation;
-  /** Undefined for an encrypted value, which also hides its owners and its deletionTimestamp. */
+  /** The object's uid. It is undefined for an encrypted value, whose owners and deletionTimestamp are unknown too. */
   uid: string | undefined;
   ownerUids: readonly string[];
   /** Whether controllers routinely remove such objects. */
   isRoutine: boolean;
   /** The Helm release that the object belongs to or is a record of, as `<namespace>/<name>`. */
   release?: string | undefined;
-  /** Whether `helm uninstall` of any release may have removed the object, because it is a hook or is encrypted. */
+  /**
+   * Whether the object may have been removed by `helm uninstall` of any release. That is so for a hook or an encrypted object, whose
+   * release is unknown.
+   */
   fitsAnyRelease?: boolean | undefined;
 }
 
 /** The time by which a revision had been reached. */
 export interface RevisionTime {
   ms: number;
-  /** Whether the time is close to the write. If not, the revision may be much older. */
+  /** Whether `ms` is close to the time of the write. If false, the write may have happened much earlier. */
   isClose: boolean;
   /** The earliest time at which the revision can have been written, if that is known. */
   earliestMs?: number;
@@ -102,9 +116,12 @@ export interface Deletion {
   members: DeletedKey[];
   /** Objects outside of the selection that were deleted because one of `members` owned them. */
   dependents: DeletedKey[];
-  /** Objects that may be dependents, too; see `hiddenDependents`. Only the newest deletion has them. */
+  /**
+   * Encrypted objects that may also have been deleted as dependents (see `hiddenDependents`). The field is set only for the newest
+   * deletion.
+   */
   hiddenDependents?: DeletedKey[];
-  /** It is true if recorded times were missing, so that its extent was estimated from revisions. */
+  /** True if no times were recorded, so that the keys of this deletion were grouped by their revisions alone. */
   isGuessed: boolean;
 }
 
@@ -134,14 +151,14 @@ export interface BeforeDelete {
   revision: Revision;
   /** The key of the stored backup object that contains the start of the deletion. */
   objectKey: string;
-  /** For a key: a later revision that created it again. */
+  /** If a single key was requested, the later revision at which it was created again, if any. */
   recreatedAt?: Revision;
   /** For a prefix or namespace: the number of its keys before and after the deletion. */
   keysBefore?: number;
   keysAfter?: number;
 }
 
-/** At most one of `key`, `prefix`, `namespace` and `objects`. */
+/** Selects the deletion to search for. At most one of `key`, `prefix`, `namespace` and `objects` is set. */
 export interface WantedDeletion {
   key?: string | undefined;
   prefix?: string | undefined;

@@ -24,7 +24,7 @@ export interface FindOptions {
   later?: HistorySegment | undefined;
   /** Asks the live cluster whether a lease still exists. If it does, its keys were deleted and did not expire. */
   isLeaseLive?: ((lease: bigint) => Promise<boolean>) | undefined;
-  /** Returns observers of the rows of a segment; see `readRemovals`. */
+  /** Returns callbacks that receive the rows of a history segment while it is read. See `readRemovals`. */
   observe?: ((segment: HistorySegment) => { onChange?: VisitRow; onLife?: VisitRow }) | undefined;
 }
 
@@ -36,8 +36,8 @@ export interface FindOptions {
  * 3. Removals whose root causes began in one revision form a *batch*.
  * 4. Batches that follow each other closely form a *deletion*, which is what one command removed (`DeletionBuilder`).
  *
- * Expired leases and Pods that a controller replaced are *routine*. They count only for keys that were named one by one, or if
- * nothing else of the target was ever deleted.
+ * Expired leases and Pods that a controller replaced are *routine*. They count as a deletion only for keys that the user specified by name,
+ * or if nothing else of the target was ever deleted.
  *
  * @returns no entry for a target without a deletion.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
@@ -80,7 +80,8 @@ export async function findDeletions(
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
-    // The deletion may have begun in an older segment, so one more is read, unless an earlier deletion already bounds it.
+    // Read one more segment, because the deletion may have begun there. That is unnecessary if an earlier, separate deletion has already
+    // been found.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
     if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
@@ -88,7 +89,10 @@ export async function findDeletions(
   return found;
 }
 
-/** Adds a removal. One that spans two segments is found twice: the older segment has its beginning, and the newer one its end. */
+/**
+ * Adds a removal. A removal that spans two history segments is found twice and merged here: the older segment has its beginning, and the
+ * newer segment has its end.
+ */
 function mergeRemoval(removals: Map<string, Removal>, removal: Removal): void {
   const life = `${removal.created || -removal.began} ${removal.key}`;
   const later = removals.get(life);
@@ -104,11 +108,17 @@ interface Grouping {
 interface TargetSearch extends TargetDeletions {
   /** Whether all removals so far were caused by leases or controllers. */
   isRoutine: boolean;
-  /** The key of the root cause, which is followed into older segments, because its deletionTimestamp may have been set there. */
+  /**
+   * The key of the object whose deletion is the root cause. It is also searched for in older segments, because its deletionTimestamp may
+   * have been set there.
+   */
   openCause: string | undefined;
 }
 
-/** Sorts the removals by target, and finds the deletions of each. Removals outside of all targets may be their dependents. */
+/**
+ * Groups the removals by target, and finds the deletions of each target. A removal that belongs to no target may be a dependent of a
+ * selected object.
+ */
 async function groupByTarget(removals: readonly Removal[], grouping: Grouping): Promise<Map<string, TargetSearch>> {
   const { targetOf, registryPrefixes } = grouping.scope;
   const causes = new RemovalCauses(removals, registryPrefixes);
@@ -156,8 +166,8 @@ async function buildDeletions(
   for (let next = 0; next < batches.length && deletions.length <= EARLIER_MAX;) {
     const builder = new DeletionBuilder(batches[next++]!, timeOf);
     while (next < batches.length && (await builder.tryPrepend(batches[next]!))) next++;
-    // A script that deletes keys in a loop may have begun with leased keys, which look as if they had expired. They are included if they
-    // were removed just before the rest.
+    // A script that deletes keys in a loop may have begun with leased keys, which look as if they had expired. Those keys are included in
+    // the deletion if they were removed just before the other keys.
     const [from, to] = [batches[next]?.revision ?? 0, builder.first.revision];
     for (const batch of isRoutine ? [] : between(expired, from, to)) if (!(await builder.tryPrepend(batch))) break;
     deletions.push(await builder.finish(dependentsOf));

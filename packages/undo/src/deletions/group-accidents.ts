@@ -5,14 +5,14 @@ import { isCleanedUp } from './read-removals.ts';
 import { isReleaseRecord } from './removal-causes.ts';
 import { closeMs } from './revision-times.ts';
 
-/** Deletions belong to one accident if each begins within this time after the end of an earlier one. */
+/** Two deletions belong to the same accident if the later one begins within this time after the earlier one ends. */
 export const ACCIDENT_GAP_MS = 10_000;
 /** Maximum duration of an accident, so that continuous deletions in a cluster are not grouped into one accident that lasts all day. */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
-/** The maximum time between two deletions that count as the work of a queue. */
+/** The maximum time between two deletions for them to be attributed to the same work queue. */
 const QUEUE_GAP_MS = 60_000;
 
-/** The deletions that followed each other closely, oldest first. */
+/** The deletions that make up one accident, oldest first. */
 export type AccidentParts = readonly [ListedDeletion, ...ListedDeletion[]];
 
 /**
@@ -74,7 +74,7 @@ function isWithinReach(one: ListedDeletion, other: ListedDeletion): boolean {
 
 /**
  * Links the deliberate deletions that follow each other within `ACCIDENT_GAP_MS`.
- * @param named A deletion that the user named. It is included even if it looks like housekeeping.
+ * @param named A deletion that the user selected by its ID. It is included even if it looks like routine cleanup.
  */
 function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion): ListedDeletion[][] {
   const timed = deletions
@@ -95,8 +95,8 @@ function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion):
 }
 
 /**
- * Returns whether a deletion is routine cleanup. Controllers remove what they own, and Helm prunes its records, at any time. Undoing
- * an accident must not bring these back.
+ * Returns whether a deletion is routine cleanup. Controllers remove what they own, and Helm prunes its records, at any time. Undoing an
+ * accident must not restore those objects.
  */
 function isHousekeeping({ removals }: ListedDeletion): boolean {
   const isTidied = (root: Removal): boolean => {

@@ -2,10 +2,13 @@ import type { Revision } from '@etcd-ops/core';
 import type { DeletedKey, Deletion, Removal, RevisionTime } from './deletion-types.ts';
 import { DELETION_GAP_MS } from './revision-times.ts';
 
-/** Where no times are recorded, two batches of one deletion are at most this many revisions apart. */
+/** If no times are recorded, two batches of removals can belong to one deletion only if they are at most this many revisions apart. */
 const UNTIMED_GAP_REVISIONS = 100;
 
-/** The removal of one key, with its root cause. That is the removal itself, or that of its namespace, CRD or owner. */
+/**
+ * The removal of one key, with its root cause. The root cause is the removal of the key's namespace, CRD or owner, or else this removal
+ * itself.
+ */
 export interface CausedRemoval {
   removal: Removal;
   root: Removal;
@@ -22,7 +25,8 @@ export type TimeOf = (revision: Revision) => Promise<RevisionTime | undefined>;
 /** Groups removals into batches, newest first. */
 export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBatch[] {
   const batches: DeletionBatch[] = [];
-  // A map would need several times the memory, because most batches have one removal and a grown array has spare capacity.
+  // Sort the removals instead of grouping them in a map. A map of arrays would need several times the memory, because most batches have
+  // only one removal and growing arrays reserve spare capacity.
   for (const one of removals.toSorted((left, right) => right.root.began - left.root.began)) {
     const last = batches.at(-1);
     if (last?.revision === one.root.began) last.removals.push(one);
@@ -31,7 +35,10 @@ export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBa
   return batches;
 }
 
-/** Returns the lease whose expiry could explain a batch. etcd removes all keys of a lease in one transaction. */
+/**
+ * Returns the lease whose expiry could have caused a batch of removals. An expiry appears as one batch, because etcd removes all keys of a
+ * lease in one transaction.
+ */
 export function endedLease({ removals }: DeletionBatch): bigint | undefined {
   const { lease } = removals[0]!.root;
   return lease !== 0n && removals.every(({ root }) => root.lease === lease && root.object === undefined)
@@ -40,8 +47,8 @@ export function endedLease({ removals }: DeletionBatch): bigint | undefined {
 }
 
 /**
- * Reconstructs a deletion: all that one command removed, possibly over many revisions. It starts from the newest batch, and prepends
- * earlier ones as long as they are close in time.
+ * Builds a deletion, which is everything that one command removed, possibly over many revisions. It starts from the newest batch of
+ * removals, and prepends earlier batches as long as they are close in time.
  */
 export class DeletionBuilder {
   readonly #timeOf: TimeOf;
@@ -68,7 +75,10 @@ export class DeletionBuilder {
     return this.#prependIfClose(earlier, await this.#timeOf(earlier.revision), laterTime);
   }
 
-  /** The synchronous form of `tryPrepend`, for times that are in memory. It is faster for queues, which have a batch for each key. */
+  /**
+   * The synchronous form of `tryPrepend`, for times that are in memory. It is faster for work queues, in which every deleted key is a
+   * separate batch.
+   */
   tryPrependSync(earlier: DeletionBatch, times: ReadonlyMap<Revision, RevisionTime>): boolean {
     return (
       this.#mayPrepend(earlier) &&
@@ -141,8 +151,8 @@ export class DeletionBuilder {
   }
 
   /**
-   * Guesses without recorded times whether one command made two batches. It did if each has one root cause, their revisions are close, and
-   * the keys were not edited in between.
+   * Guesses whether one command caused two batches of removals, if no times are recorded. The answer is yes if each batch has one root
+   * cause, their revisions are close, and the keys were not changed in between.
    */
   #guess(earlier: DeletionBatch): boolean {
     this.#isGuessed = true;

@@ -4,20 +4,24 @@ import type { HistoryRow, Removal } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';
 
 /**
- * By how many bytes a CRD grows when it is marked for deletion. The mark adds a timestamp, a finalizer and the condition
- * InstanceDeletionPending, about 320 bytes. The controller's next write replaces that condition with one that is 44 bytes shorter, and may
- * add 62 bytes to managedFields. The ranges allow for AES block padding. Source: k8s.io/apiextensions-apiserver,
- * pkg/registry/customresourcedefinition/etcd.go.
+ * The number of bytes by which a CRD grows when its deletion begins. For an encrypted CRD, this growth identifies that write. The write
+ * adds a timestamp, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The controller's next write replaces that
+ * condition with one that is 44 bytes shorter, and may add 62 bytes to managedFields. The ranges allow for AES block padding. Source:
+ * k8s.io/apiextensions-apiserver, pkg/registry/customresourcedefinition/etcd.go.
  */
 export const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
 export const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
-/** While remaining resources block the deletion of a CRD, the API server retries and writes the status, at most 1,000 seconds apart. */
+/**
+ * The longest expected pause between two writes of a CRD that is being deleted. While remaining resources block the deletion, the API
+ * server retries and writes the status at least every 1,000 seconds.
+ */
 const PAUSE_MS_MAX = 20 * 60_000;
 const FOLDER = `/${DEFINITIONS_PATH}/`;
 
 /**
- * Infers which write has set the deletionTimestamp (the mark) of an encrypted CRD. Every later version would delete itself and its
- * resources again if it were restored. A CRD that was removed directly in etcd has no mark, and keeps its last version.
+ * Infers which write set the deletionTimestamp of an encrypted CRD. Only a version from before that write can be restored, because
+ * Kubernetes would delete any later version again, together with its custom resources. A CRD that was deleted directly in etcd never got a
+ * deletionTimestamp, so its last version is used.
  */
 export class HiddenDefinitions {
   /** The size of each CRD's value by key and revision, from all segments that were read. */

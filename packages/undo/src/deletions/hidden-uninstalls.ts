@@ -27,8 +27,9 @@ export interface HiddenUninstalls {
 
 /**
  * Finds the version to restore of each deleted Helm release record (a Secret) that is encrypted at rest. `helm uninstall` "marks" the
- * record with the status `uninstalling` before each hook and before it deletes the objects. Restored with that mark, the release is
- * unusable. Encryption hides the mark, so it is inferred from the timing of the writes. Source: helm/pkg/action/uninstall.go, hooks.go.
+ * record with the status `uninstalling` before each hook and before it deletes the objects. If the record were restored with that mark, the
+ * release would be unusable. Encryption hides the mark, so it is inferred from the timing of the writes. Source:
+ * helm/pkg/action/uninstall.go, hooks.go.
  */
 export async function beforeHiddenUninstalls(deletion: Deletion, context: UninstallContext): Promise<HiddenUninstalls> {
   const found: HiddenUninstalls = { older: [], doubtful: [] };
@@ -53,8 +54,9 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
 }
 
 /**
- * Finds the last version of a record before Helm marked it. Writes that lead up to the deletion without a pause count as marks.
- * The write before them is the result, unless the pause after it may have been Helm waiting for a hook.
+ * Finds the last version of a release record before Helm set the status `uninstalling`. All writes that lead up to the deletion without a
+ * pause are assumed to have that status. The write before them is returned, unless Helm may have been waiting for a hook during the pause
+ * after it.
  */
 async function findUnmarkedRevision(
   record: SavedObject,
@@ -83,8 +85,8 @@ async function findUnmarkedRevision(
 }
 
 /**
- * Returns whether a delete hook may have been created after this write. Helm waits only for Jobs and Pods, and deletes none of them
- * before the last has ended.
+ * Returns whether a delete hook may have been created after this write. Only Jobs and Pods matter, because Helm waits only for those hooks.
+ * It deletes none of them before the last one has ended.
  */
 async function mayHaveHookAfter(
   { modRevision }: KeyValue,

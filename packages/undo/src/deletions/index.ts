@@ -5,16 +5,16 @@
  * - A *removal* is the deletion of one key. For a Kubernetes object, it begins with the *mark*: the write that sets its deletionTimestamp.
  * - The *root* of a removal is the removal that caused it, such as the removal of its namespace, CRD, owner or Helm release
  *   (`removal-causes.ts`).
- * - A *deletion* consists of the roots in one namespace or folder that followed each other within `DELETION_GAP_MS`, and everything that
- *   they caused. A deletion is *routine* if expired leases or controllers caused it.
+ * - A *deletion* is a series of root removals in one namespace or folder, each within `DELETION_GAP_MS` of the previous one, together with
+ *   all removals that they caused. A deletion is *routine* if expired leases or controllers caused it.
  * - An *accident* consists of the deletions in one Kubernetes cluster that followed each other within `ACCIDENT_GAP_MS`
  *   (`group-accidents.ts`).
  *
  * There are two entry points:
  * - `findDeletions` searches deltas and full snapshots backwards for the newest deletion of selected keys.
  * - `deletionsSince` lists all deletions from *summaries*. `ChangeScanner` builds one summary for each delta, with its tombstones, marks,
- *   writes of claims and volumes, and hashes of created keys. A tombstone contains neither the lease nor the owner, so the uploader reads
- *   these from etcd.
+ *   writes of claims and volumes, and hashes of created keys. A tombstone contains neither the lease nor the owner of the deleted key, so
+ *   the uploader reads both from etcd.
  *
  * Guarantees:
  * - A summary contains no values, and is only a cache. If a summary is missing or damaged, the deltas are read instead.

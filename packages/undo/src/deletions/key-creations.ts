@@ -13,7 +13,7 @@ export function hashOfKey(key: string): string {
   return [hash.high, hash.low].map((half) => half.toString(16).padStart(8, '0')).join('');
 }
 
-/** Returns those hashes from `hashOfKey` whose keys were created after a revision. */
+/** Filters a list of key hashes (from `hashOfKey`), and returns those whose keys were created after the revision `after`. */
 export function createdAmong(hashes: readonly string[], summary: Created, after: Revision): Set<string> {
   const found = revisionsOf(hashes, [summary], (text, hash) => {
     hash.high = Number.parseInt(text.slice(0, 8), 16);

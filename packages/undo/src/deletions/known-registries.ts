@@ -6,9 +6,9 @@ const LEARNED_MAX = 1_000;
 const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 
 /**
- * Tracks the registries of an etcd: the prefixes, such as `/registry`, below which Kubernetes API servers store objects. Unusual ones are
- * learned only from values that are objects. A key alone proves nothing: `/app/events/1` may belong to any program, and its deletion must
- * not be dismissed as that of a Kubernetes Event.
+ * Tracks the registries of an etcd: the prefixes, such as `/registry`, below which Kubernetes API servers store objects. A non-default
+ * prefix is recognised only if a value under it is a Kubernetes object. The key alone is not enough: `/app/events/1` may belong to any
+ * program, and its deletion must not be dismissed as that of a Kubernetes Event.
  */
 export class KnownRegistries {
   readonly #learned: Set<string>;

@@ -17,14 +17,14 @@ import { isStoredNamespace } from '@etcd-ops/kubernetes/objects';
 import type { KubernetesState } from './replay-objects.ts';
 
 /**
- * How much of a database is read to detect Kubernetes. It creates its namespaces and roles first and seldom changes them, so they are among
- * the oldest rows.
+ * The number of bytes that are read from the start of a database to detect Kubernetes objects. That is enough, because Kubernetes creates
+ * its namespaces and roles first and seldom changes them, so they are among the oldest rows.
  */
 const PROBED_BYTES = 2 * 1024 ** 2;
 /** The maximum number of bytes that planning downloads from a full snapshot, and from deltas. */
 const PLAN_BYTES_MAX = 64 * 1024 ** 2;
 const NAMESPACES = Buffer.from('/namespaces/');
-/** Four numbers with their tags lie between the key and the value of a row, so the value's header begins within this many bytes. */
+/** The maximum distance in bytes between the key and the value in a stored KeyValue. Only four numbers and their tags lie between them. */
 const VALUE_HEAD_BYTES = 48;
 
 interface StateOptions {
@@ -40,7 +40,10 @@ interface PlanOptions extends StateOptions {
   identities?: Identities | undefined;
   bytesMax?: number;
   scratchDir?: string | undefined;
-  /** The state at a revision within the plan's deltas. Only later changes are then read, and applied to it. */
+  /**
+   * The state at a revision within the plan's deltas, if it is already known. Only the later changes are then read and applied to that
+   * state.
+   */
   earlier?: { state: KubernetesState; revision: number } | undefined;
 }
 
@@ -52,8 +55,9 @@ export async function stateInDatabase(path: string, { withForms, signal }: State
 }
 
 /**
- * Reads the state of a restore that is only planned. For large backups it reads only the newest deltas. Kubernetes updates a namespace
- * while it empties it, so only one that has been stuck for long is missed.
+ * Reads the Kubernetes state that a planned restore would produce, without running the restore. For large backups, it reads only the newest
+ * deltas. That still finds a terminating namespace, because Kubernetes updates the namespace while emptying it. Only a namespace that has
+ * been stuck for a long time is missed.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */
 export async function stateInPlan(
@@ -71,7 +75,8 @@ export async function stateInPlan(
   await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
   using file = fetched && BoltFile.open(fetched.path);
   const isWhole = (earlier?.state.isWhole ?? readsFull) && newest.length === deltas.length;
-  // The first full snapshot of a new cluster may be older than its first Kubernetes object.
+  // If the full snapshot has no Kubernetes objects, the cluster does not run Kubernetes. An empty snapshot is an exception, because it may
+  // have been taken before Kubernetes wrote its first object.
   if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return emptyState();
   async function* rows(): AsyncGenerator<RowBlock> {
     if (file !== undefined && isWhole) yield* wantedRows(file, withForms);
@@ -99,7 +104,8 @@ async function replay(
 }
 
 /**
- * Yields only the rows that may affect the state. The others are not copied, because this scan delays the restore of a Kubernetes cluster.
+ * Yields only the rows that may affect the state. The others are not copied, to keep the scan fast, because the restore of a Kubernetes
+ * cluster waits for it.
  */
 function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
   const key = new UserKey();

@@ -12,7 +12,7 @@ export interface ListedDeletion extends Deletion {
   timeline: number;
   /** All removals of this deletion, oldest first. */
   removals: SummaryRemoval[];
-  /** The namespace or top folder in which it happened. Only batches of one area are joined into a deletion. */
+  /** The namespace or top-level key folder in which the deletion happened. Only removals in the same area are grouped into one deletion. */
   area: string;
   /** Whether it was caused by expired leases or by controllers that replaced objects, instead of by a command. */
   isRoutine: boolean;
@@ -20,7 +20,10 @@ export interface ListedDeletion extends Deletion {
   endMs: number | undefined;
 }
 
-/** Maximum time for finalizers that counts towards a deletion. A script waits for them before its next command. */
+/**
+ * The maximum time spent waiting for finalizers that counts as part of a deletion's duration. This time matters because a script waits for
+ * the finalizers before it runs its next command.
+ */
 export const FINALIZING_MS = 120_000;
 
 /**
@@ -91,7 +94,10 @@ function commonPrefix(keys: readonly string[]): string {
   return shared;
 }
 
-/** Returns the innermost folder with all of the keys; for keys without a slash, their common part up to its last separator. */
+/**
+ * Returns the deepest folder that contains all of the keys. For keys without a slash, it returns their common prefix up to the last
+ * separator character.
+ */
 export function commonFolder(keys: readonly string[]): string {
   const shared = commonPrefix(keys);
   return (shared.includes('/') ? /^.*\//s : /^.*[:._-]/s).exec(shared)?.[0] ?? '';
@@ -111,7 +117,10 @@ export function revisionOfId(id: string): Revision | undefined {
   return /^[1-9]\d{0,14}-[0-9a-f]{4}$/.test(id) ? Number.parseInt(id, 10) : undefined;
 }
 
-/** Finds a deletion by its id. It also accepts the id of a later part of the deletion, because an alarm may have seen only that part. */
+/**
+ * Finds a deletion by its id. It also accepts the id of a later part of the deletion, because an alarm may have been raised for that part
+ * alone.
+ */
 export function deletionWithId(
   deletions: readonly ListedDeletion[],
   id: string,

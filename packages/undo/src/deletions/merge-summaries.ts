@@ -14,7 +14,8 @@ const JOINED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
  * Merges summaries after their deltas were merged. A summary is a small stored index of the deletions in a range of revisions. Adjacent
- * ones that end between `first` and `last` are stored again as one, and retention later removes the originals.
+ * summaries that end between the revisions `first` and `last` are combined into one new summary. Garbage collection later deletes the
+ * originals.
  * @returns the number of new summaries.
  * @throws EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */

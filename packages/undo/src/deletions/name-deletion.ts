@@ -34,7 +34,8 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
     roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
   );
   const [release] = releases;
-  // It is an uninstall only if more than the release records went, because Helm also prunes old records at each upgrade.
+  // Name this a Helm uninstall only if other objects were deleted along with the release records. Helm also deletes old release records at
+  // each upgrade.
   if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
     return { what: 'release', name: textOf(release.slice(release.indexOf('/') + 1)), ...place };
   }

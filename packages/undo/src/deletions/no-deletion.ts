@@ -1,7 +1,7 @@
 import { EtcdOpsError, timelineLeftOut, type Lineage, type LocalizedText, type Surface } from '@etcd-ops/core';
 import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
-/** The failure of a search that found no deletion. */
+/** Builds the error for a search that found no deletion. */
 export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): EtcdOpsError {
   const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;

@@ -12,7 +12,10 @@ import {
   type StoredObject,
 } from '@etcd-ops/kubernetes/objects';
 
-/** The metadata that attributes an object's removal to a deletion. Helm's status `uninstalling` counts as a deletionTimestamp. */
+/**
+ * The metadata of an object that is needed to find out which deletion removed it. Helm's status `uninstalling` is treated like a
+ * deletionTimestamp.
+ */
 export interface ObjectLife extends ObjectLifecycle {
   /** The name of the Helm release that installed the object. */
   releaseName?: string | undefined;
@@ -23,13 +26,19 @@ export interface ObjectLife extends ObjectLifecycle {
 }
 
 const HELM = Buffer.from('helm.');
-/** Parts of the annotations of a release's objects and hooks, and of the type of its records. Pods have only the label `helm.sh/chart`. */
+/**
+ * Strings that identify an object of a Helm release. They occur in the annotations of its objects and hooks, and in the type of its release
+ * records. Pods do not match, because they have only the label `helm.sh/chart`.
+ */
 const OF_HELM = ['helm.sh/release', 'helm.sh/hook', 'sh.helm.release.v1.'].map((text) => Buffer.from(text));
 const AUTOMANAGED = 'kube-aggregator.kubernetes.io/automanaged';
 const FINISHED_PHASES = ['Succeeded', 'Failed'];
 const OF_DISPOSABLE = [AUTOMANAGED, ...FINISHED_PHASES].map((text) => Buffer.from(text));
 
-/** Returns undefined for an encrypted or unreadable value. Decodes all of an object only if it may be disposable or part of a release. */
+/**
+ * Reads the `ObjectLife` of a stored value, or returns undefined if the value is encrypted or unreadable. The whole object is decoded only
+ * if it may be disposable or part of a Helm release.
+ */
 export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
   const bytes = withoutCompression(value);
   const lifecycle = readLifecycle(bytes);
@@ -43,8 +52,8 @@ export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
 }
 
 /**
- * Returns true for the APIService that the API server keeps for a CRD, and for a pod that had finished before it was deleted. Only a
- * finished pod is deleted without a grace period. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go.
+ * Returns true for the APIService that the API server keeps for a CRD, and for a pod that had finished before it was deleted. A finished
+ * pod is recognised by being deleted without a grace period. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go.
  */
 function isDisposable(stored: StoredObject): boolean {
   if (!('object' in stored)) return false;

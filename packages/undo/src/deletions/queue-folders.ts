@@ -2,7 +2,8 @@ import { KeyHash, type KeySpan } from '@etcd-ops/core';
 
 const SLASH = 0x2f;
 /**
- * At most this many creations are matched with later deletions, so that a folder that is filled and then emptied does not count as a queue.
+ * The maximum number of creations in a folder that can be waiting to be matched with deletions. Without this limit, a folder that is first
+ * filled and then emptied would count as a queue.
  */
 const AHEAD_MAX = 100;
 /** A folder counts as a queue once this many of its deletions were matched by creations. */

@@ -44,7 +44,10 @@ export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
   /** The stored summaries. A delta is not read if a summary covers its revisions. */
   summaries: readonly SummaryEntry[] | undefined;
-  /** Full snapshots that supply the revisions that no delta has, which a restored cluster wrote before its changes were captured. */
+  /**
+   * The full snapshots from which revisions are read that no delta has. A restored cluster may have written such revisions before the
+   * capture of its changes began.
+   */
   fulls: readonly FullEntry[];
   onBytes?: ((done: number, total: number) => void) | undefined;
 }
@@ -73,7 +76,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
   const read = (entry: SummaryEntry, ahead: AbortSignal) =>
     orError(() => readSummary(store, entry, { identities, signal: ahead }));
-  // An empty summary needs no request, and would only take the place of one.
+  // Handle the empty summaries separately. They need no download, and would otherwise occupy a slot among the parallel requests.
   const { empty = [], stored = [] } = Object.groupBy(entries, ({ isEmpty }) => (isEmpty ? 'empty' : 'stored'));
   for await (const found of prefetch([...stored, ...empty], read, { bytesOf: ({ bytes }) => bytes, signal })) {
     if (!isEtcdOpsError(found)) add(found);
@@ -117,7 +120,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
 
 interface Part extends Span {
   delta: DeltaEntry;
-  /** When the revision before the delta was seen; 0 if unknown. */
+  /** The time at which the revision before the delta was captured, or 0 if that is unknown. */
   beforeMs: number;
 }
 
@@ -171,7 +174,7 @@ async function scanFull(
   return scanner.take(first, last, times);
 }
 
-/** Returns the parts of a span that the others do not cover. They must be sorted by their first revision. */
+/** Returns the ranges of revisions within a span that `others` do not cover. `others` must be sorted by their first revision. */
 export function without({ first, last }: Span, others: readonly Span[]): Span[] {
   const rest: Span[] = [];
   let next = first;

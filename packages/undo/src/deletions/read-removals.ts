@@ -14,25 +14,31 @@ import { readObjectLife, type ObjectLife } from './object-life.ts';
 
 /** Built-in resources that Kubernetes creates and deletes automatically, and that own no other objects. */
 const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases', 'peerserverleases']);
-/** Resources that controllers derive from a Service. */
+/** Resources that controllers create and delete automatically for a Service. */
 const DERIVED = new Set(['endpoints', 'endpointslices', 'ipaddresses']);
 /** Resources that their controllers routinely replace. */
 const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs']);
-/** Resources without an owner that Kubernetes still removes in bulk, after a timeout or when a node is drained. */
+/** Resources that Kubernetes deletes in bulk even though they have no owner, for example after a timeout or when a node is drained. */
 const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
 
 interface ReadOptions {
-  /** Keys that are tracked even if the segment has no selected removal, because they may have caused removals in later segments. */
+  /**
+   * The keys of objects whose deletion may have caused the removals that were found in newer segments. They are tracked even if this
+   * segment removes no selected key.
+   */
   causes: ReadonlySet<string>;
-  /** Gets the rows in the range of the scope: of the segment's revisions, and of the keys' whole lives if those are read. */
+  /**
+   * Callbacks for the rows in the searched key range. `onChange` receives the rows of the segment's revisions. `onLife` receives the rows
+   * of the second pass, if there is one, which also include earlier rows.
+   */
   onChange?: VisitRow | undefined;
   onLife?: VisitRow | undefined;
 }
 
 /**
- * Returns the removals of selected keys in a segment (a range of backed-up revisions), and those of objects that may be their causes or
- * dependents. A first pass finds the deleted keys. Only if there are any, a second pass reads their *lives*, from creation to tombstone,
- * which needs the full snapshot.
+ * Finds the selected keys that were deleted in a segment (a range of backed-up revisions). It also returns the removals of objects that may
+ * have caused those deletions or been caused by them. A first pass finds the deleted keys. If there are any, a second pass reads the
+ * history of each key from its creation to its tombstone, which needs the full snapshot.
  */
 export async function readRemovals(
   segment: HistorySegment,
@@ -41,7 +47,7 @@ export async function readRemovals(
 ): Promise<Removal[]> {
   const { range, registryPrefixes, targetOf } = scope;
   const tombstones: Removal[] = [];
-  // For named keys that are not Kubernetes objects, the tombstones are enough.
+  // If the user specified each key, and none is a Kubernetes object, the tombstones are enough and the second pass is skipped.
   const needsLives = !scope.isNamed || registryPrefixes.length > 0;
   const selected = new Set<string>();
   const others = new Map<string, ObjectLocation>();
@@ -50,7 +56,8 @@ export async function readRemovals(
   await segment.changes(range, (row) => {
     onChange?.(row);
     const { key, revision, isTombstone } = row;
-    // Encryption may hide the deletionTimestamp of a possible cause, so all of its writes are tracked.
+    // Collect the tombstones, and the writes that set a deletionTimestamp. For the keys in `causes`, collect every write, because
+    // encryption may hide their deletionTimestamp.
     if (!isTombstone && !(isInRegistry(key) && (causes.has(key) || isMarked(row)))) return;
     if (targetOf(key) === undefined) {
       const location = locateIn(key, registryPrefixes);
@@ -79,8 +86,8 @@ function decrypted(row: HistoryRow, { encryption }: DeletionScope): HistoryRow {
 }
 
 /**
- * Adds the keys that may be causes or dependents of the selected ones: their namespaces and definitions, and the removed objects
- * in the same namespace or in none.
+ * Adds the keys whose deletion may be related to that of the selected objects. These are the objects' namespaces and CRDs, and all other
+ * deleted objects that are cluster-scoped or in the same namespaces.
  */
 function withRelated(
   selected: ReadonlySet<string>,
@@ -120,7 +127,7 @@ export function isCleanedUp({ plural, kind }: ObjectLocation): boolean {
   return kind !== undefined && CLEANED_UP.has(plural);
 }
 
-/** Whether a key is removed without a command: by its lease, or by a controller. */
+/** Returns whether a key would be deleted without any user action, because its lease expires or a controller removes it. */
 export function isRemovedAutomatically({ key, value, lease }: KeyValue, registryPrefixes: readonly string[]): boolean {
   const location = locateIn(Buffer.from(key).toString('latin1'), registryPrefixes);
   if (location === undefined) return lease !== 0n;
@@ -143,15 +150,15 @@ interface Life {
   marked: Revision | undefined;
   lease: bigint;
   location: ObjectLocation | undefined;
-  /** For a Kubernetes object, this reads the lifecycle from its last value before the deletion began. */
+  /** For a Kubernetes object, reads the owners and related metadata from its last value before the deletion began. */
   lifecycle: LifeWrite['lifecycle'] | undefined;
 }
 
-/** What a write says about the life of its key. */
+/** The information from one write that is needed to track its key. */
 interface LifeWrite {
   created: Revision;
   lease: bigint;
-  /** It has a deletionTimestamp, or Helm's mark. */
+  /** True if the written object has a deletionTimestamp, or Helm's status `uninstalling`. */
   isMarked: boolean;
   lifecycle: () => ObjectLife | undefined;
 }
@@ -162,7 +169,10 @@ export class Lives {
   readonly #after: Revision;
   readonly #lives = new Map<string, Life>();
   readonly #removals: Removal[] = [];
-  /** For each namespace, the last write of the Namespace object: so far, and at the time when its default service account was deleted. */
+  /**
+   * For each namespace, the revision of the Namespace object's latest write (`last`), and of its last write before its default service
+   * account was deleted (`beforeEmptied`).
+   */
   readonly #namespaceWrites = new Map<string, { last: Revision; beforeEmptied?: Revision }>();
 
   constructor(registryPrefixes: readonly string[], after: Revision) {
@@ -203,14 +213,14 @@ export class Lives {
       life.lifecycle ??= lifecycle;
       return;
     }
-    // The deletion was cancelled. Only an undelete removes a deletionTimestamp.
+    // This write has no deletionTimestamp, so any pending deletion was cancelled. Only an undelete can remove a deletionTimestamp.
     life.marked = undefined;
     life.written = revision;
     life.lease = lease;
     if (location !== undefined) life.lifecycle = lifecycle;
   }
 
-  /** Keeps the removal of a marked object although its deletion is cancelled, and returns it. */
+  /** Records and returns the removal of an object whose pending deletion was cancelled, so that the deletion is still listed. */
   cancel(key: string): Removal {
     this.#end(key, this.#lives.get(key), undefined);
     this.#lives.delete(key);
@@ -231,7 +241,8 @@ export class Lives {
       const writes = this.#namespaceWrites.get(namespace);
       if (writes !== undefined) writes.beforeEmptied = writes.last;
     }
-    // The deletionTimestamp of an encrypted namespace cannot be read. It was set by the last write before the namespace was emptied.
+    // The deletionTimestamp of an encrypted namespace cannot be read. Assume that it was set by the last write before the namespace was
+    // emptied.
     const isHidden = kind === 'Namespace' && object?.uid === undefined;
     const guessed = isHidden ? this.#namespaceWrites.get(name)?.beforeEmptied : undefined;
     const began = marked ?? (guessed !== undefined && guessed > created ? guessed : ended!);

@@ -25,13 +25,16 @@ import {
 } from './read-changes.ts';
 import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 
-/** This much history before the wanted time is read too, because a deletion may have begun there. */
+/** How much history before the requested time is also read, because a deletion may have begun earlier. */
 const LOOK_BACK_MS = 15 * 60_000;
-/** This much history after the beginning of a deletion is read. The span doubles while the deletion continues. */
+/** How much history after the start of a deletion is read at first. The period is doubled for as long as the deletion continues. */
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
-  /** One timeline (a history without forks), or a lineage: a timeline with its ancestors, each contributing a *stretch* of revisions. */
+  /**
+   * The history to read. It is either one timeline, or a lineage: a timeline and the earlier timelines from which the cluster was restored.
+   * Each timeline of a lineage contributes one range of revisions (`Stretch`).
+   */
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, in addition to those detected in the data. */
   registryPrefixes?: readonly string[] | undefined;
@@ -42,7 +45,7 @@ export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | '
 export interface RecentDeletions {
   /** Newest first. */
   deletions: ListedDeletion[];
-  /** The prefixes of API servers that the data shows. */
+  /** The key prefixes of the API servers that were detected in the data. */
   registries: string[];
   unread: UnreadSpan[];
   deltaBytes: number;
@@ -54,7 +57,7 @@ export interface LocatedDeletion {
   timeline: number;
   /** The deletion together with those just before and after it, which are probably parts of the same mistake. */
   accident: AccidentParts;
-  /** Whether the revisions just after the known parts cannot be read, so that the accident may have more parts. */
+  /** True if the revisions just after the known deletions cannot be read, so that the accident may include further deletions. */
   isCutOff: boolean;
   /** All deletions around that time. */
   neighbours: readonly ListedDeletion[];
@@ -106,7 +109,7 @@ export async function findDeletionById(
 }
 
 /**
- * Returns the deletion that has a part that began at the given revision.
+ * Returns the deletion that began at the given revision, or that includes a batch of removals which began there.
  * @throws EtcdOpsError as `readChanges`.
  */
 export async function findDeletionAt(
@@ -144,7 +147,8 @@ async function findAround(
     ),
   ];
   const seenMs = Math.min(...observedTimes);
-  // If only a pin protects the earlier state, retention has removed the deltas, and only the summary is left.
+  // If the deltas before this revision are gone, start at the revision itself. That happens when only a pin keeps the earlier state, so
+  // that the deletion is known only from its summary.
   const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
@@ -193,7 +197,8 @@ async function readDeletions(
     ({ isRoutine }) => !isRoutine,
   );
   if (all === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
-  // Summaries also have what the live cluster said about leases and owners, so any removal that they omit is routine.
+  // Treat every removal that the summaries omit as routine. The summaries are more reliable than the deltas, because they include the
+  // leases and owners that were read from the running cluster.
   const known = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
   const rest = removalsOf(all.summaries, registries, restores).filter(
     (one) => !removalIds(one).some((name) => known.has(name)),
@@ -243,7 +248,7 @@ function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] 
   return [...timeline.fulls.slice(0, timeline.timeline > 1 ? 1 : 0), ...raisesOf(timeline).map(({ full }) => full)];
 }
 
-/** As `firstAfter`, in the newest timeline that had begun by then. */
+/** Works like `firstAfter`, but searches the newest timeline that had begun by `timeMs`. */
 function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
   const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);
   const { timeline, to } = begun ?? stretches[0]!;
@@ -254,7 +259,7 @@ function removalIds({ removal: { key, began, ended = began } }: SummaryRemoval):
   return [`${began} ${key}`, `${ended} ${key}`];
 }
 
-/** Returns the first revision that may have been seen at or after a time. */
+/** Returns the first revision that may have been captured at or after a time. */
 function firstAfter({ deltas, fulls }: TimelineInventory, timeMs: number): Revision {
   let first = Math.min(deltas[0]?.first ?? Infinity, (fulls[0]?.revision ?? Infinity) + 1);
   for (const { last, lastObservedMs } of deltas) {

@@ -2,7 +2,10 @@ import { releaseRecordOf } from '@etcd-ops/kubernetes/objects';
 import type { Removal } from './deletion-types.ts';
 import { containerKeys } from './read-removals.ts';
 
-/** Says why Kubernetes removed an object: its namespace, its definition or its owner was deleted, or its release uninstalled. */
+/**
+ * Determines why Kubernetes removed an object. Possible causes are the deletion of its namespace, its CRD or its owner, and the
+ * uninstallation of its Helm release.
+ */
 export class RemovalCauses {
   readonly #registryPrefixes: readonly string[];
   readonly #containers: Map<string, Removal[]>;
@@ -33,7 +36,10 @@ export class RemovalCauses {
     return this.#known.get(removal);
   }
 
-  /** Finds the removal of the namespace or CRD that caused this one. Such a container exists until its content is gone. */
+  /**
+   * Finds the removal of the namespace or CRD that caused an object's removal. A namespace or CRD is removed only after all objects in it
+   * are gone.
+   */
   #containerOf({ object, began }: Removal): Removal | undefined {
     return containerKeys(object!.location, this.#registryPrefixes)
       .flatMap((key) => this.#containers.get(key) ?? [])
@@ -41,8 +47,8 @@ export class RemovalCauses {
   }
 
   /**
-   * Finds the `helm uninstall` that caused this removal. Helm marks its record first and deletes it last, however long hooks and `--wait`
-   * take in between.
+   * Finds the `helm uninstall` that caused an object's removal. Helm first sets its release record to `uninstalling`, and deletes that
+   * record last, however long hooks and `--wait` take in between.
    */
   #uninstallOf({ object, began }: Removal): Removal | undefined {
     const { location, release, fitsAnyRelease = false } = object!;
@@ -55,8 +61,9 @@ export class RemovalCauses {
   }
 
   /**
-   * Finds the owner whose removal caused this one. The garbage collector waits for the last owner. Undelete keeps uids, so an owner's
-   * removal counts only within the object's life.
+   * Finds the removal of the owner that caused an object's removal. The Kubernetes garbage collector deletes an object only when its last
+   * owner is gone. An owner's removal counts only if it happened while the object existed, because an undeleted owner keeps its uid and may
+   * have been removed before.
    */
   #ownerOf({ object, began, created }: Removal): Removal | undefined {
     const owners = object!.ownerUids.map((uid) =>

@@ -9,10 +9,10 @@ export interface KubernetesState {
   terminating: Map<string, string>;
   /** How each Secret and each encrypted object is encrypted, as `encryptionOf` names it. */
   forms: Map<string, string>;
-  /** The last write of such an object, even if it was deleted afterwards. */
+  /** The last write of a Secret or an encrypted object, even if that object was deleted afterwards. */
   lastWrite?: { form: string; revision: number };
   hasObjects: boolean;
-  /** It is false if only the newest changes were read. */
+  /** False if only the newest changes were read, so that the state may be incomplete. */
   isWhole: boolean;
 }
 

@@ -77,7 +77,8 @@ export async function findRestorePoint(
 
 /**
  * Returns the one revision that precedes all of these deletions.
- * @throws EtcdOpsError USAGE when the selected objects went in several deletions: no single state is the one before each.
+ * @throws EtcdOpsError USAGE if the selected objects were removed by several separate deletions, because no single revision comes directly
+ * before all of them.
  */
 function commonRevision(deletions: readonly Deletion[]): Revision {
   const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);
@@ -94,7 +95,10 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
   });
 }
 
-/** Counts existing keys, revision by revision. Memory: 30 bytes for each key, and 16 for each row that changes their number. */
+/**
+ * Counts the existing keys at each revision. It needs 30 bytes of memory for each key, and 16 bytes for each row that creates or deletes a
+ * key.
+ */
 class KeyCounts {
   readonly #states = new KeyTable();
   readonly #hash = new KeyHash();

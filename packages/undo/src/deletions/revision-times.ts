@@ -26,7 +26,10 @@ export function closeMs(time: RevisionTime | undefined): number | undefined {
   return isKnown ? time.ms : undefined;
 }
 
-/** Runs a read of a delta, and returns no items if that is damaged or missing. A restore can bypass such a delta, so it is no error. */
+/**
+ * Reads data from a delta, and returns an empty list if the delta is damaged or missing. That is not an error, because a restore may be
+ * possible without that delta.
+ */
 async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
   try {
     return await read();
@@ -41,7 +44,8 @@ export function timeAmong(times: readonly ObservedTime[], revision: Revision): R
   const index = firstIndex(times.length, (at) => at > 0 && times[at]!.revision >= revision);
   const [before, seen] = [times[index - 1], times[index]];
   if (before === undefined || seen === undefined) return undefined;
-  // Many revisions that arrive together after a pause may be a catch-up, and thus much older. A few may be the start of a fast loop.
+  // If many revisions arrived together after a pause, the watch may have been catching up, so they may be much older than their recorded
+  // time. If only a few did, they may simply be the start of a fast series of writes.
   const count = seen.revision - before.revision;
   const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
   return {
@@ -71,7 +75,7 @@ export class RevisionTimes {
     return timeAmong(await this.#timesAround(revision), revision) ?? this.#timeOfFull(revision);
   }
 
-  /** Returns the times in the delta of the revision, after the last one that is known before that delta. */
+  /** Returns the times that are recorded in the delta with this revision, preceded by the last known time before that delta. */
   async #timesAround(revision: Revision): Promise<readonly ObservedTime[]> {
     const has = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
     if (this.#last !== undefined && has(this.#last.delta)) return this.#last.times;

@@ -18,7 +18,10 @@ import {
 } from '@etcd-ops/core';
 import type { HistorySegment, VisitRow } from './deletion-types.ts';
 
-/** Where to read the revisions in (`after`, `to`]: in the deltas that follow a full snapshot, or, without deltas, in that snapshot. */
+/**
+ * Says where to read the revisions above `after` and up to `to`. They are in the deltas that follow a full snapshot, or in the snapshot
+ * itself if there are no deltas.
+ */
 export interface SegmentPlan {
   full: FullEntry;
   deltas: readonly DeltaEntry[];
@@ -27,8 +30,9 @@ export interface SegmentPlan {
 }
 
 /**
- * Splits a stored history into the segments that a search for deletions reads, newest first. They cover each revision whose previous
- * revision can be restored. Deltas are preferred, because they are smaller than full snapshots.
+ * Splits a stored history into the segments that a search for deletions reads, newest first. A revision is included only if the revision
+ * before it can be restored, because otherwise its deletions could not be undone. Deltas are preferred, because they are smaller than full
+ * snapshots.
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
@@ -62,8 +66,8 @@ export interface SegmentReader {
 }
 
 /**
- * Returns the segments of a history, which read their rows from a full snapshot and its deltas. A search preloads as many segments as it
- * has already read. So it downloads at most twice what it needs, and hundreds of short segments take few round trips.
+ * Returns the segments of a history, which read their rows from a full snapshot and its deltas. Whenever a search has read n segments, the
+ * next n are prefetched. So a search downloads at most twice what it needs, and hundreds of short segments take few round trips.
  */
 export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentReader): HistorySegment[] {
   const fetched = new Set<SegmentPlan>();

@@ -16,12 +16,12 @@ import {
 import { z } from 'zod';
 import { CREATION_BYTES, emptySummary, isEmptySummary, type ChangeSummary, type KeyEvent } from './change-summary.ts';
 
-/** The format: docs/internals/FORMAT.md, "Summary of deletions". */
+/** The first bytes of a stored summary. docs/internals/FORMAT.md describes the format under "Summary of deletions". */
 const MAGIC = Buffer.from('\x89EOS\r\n\x1a\n', 'latin1');
 const VERSION = 1;
 const HEADER_BYTES = 16;
 const SHA256_BYTES = 32;
-/** Limit of an object, and of its document after decompression. */
+/** The size limit for a stored summary, and for its JSON document after decompression. */
 const BYTES_MAX = 256 * 1024 * 1024;
 
 const documentSchema = lazily(() =>
@@ -137,7 +137,8 @@ function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
   }
   if (body.readUInt32LE(8) !== VERSION) throw damaged(`its version ${body.readUInt32LE(8)} is unknown`);
   const end = HEADER_BYTES + body.readUInt32LE(12);
-  if (end > body.length || (body.length - end) % CREATION_BYTES !== 0) throw damaged('the lengths in its header do not match its size');
+  if (end > body.length || (body.length - end) % CREATION_BYTES !== 0)
+    throw damaged('the lengths in its header do not match its size');
   const { timeline, first, last, registries, tombstones, writes, times } = documentOf(body.subarray(HEADER_BYTES, end));
   if (timeline !== name.timeline || first !== name.first || last !== name.last) {
     throw damaged('its content belongs to another object name');

@@ -10,7 +10,7 @@ import { isRoutineObject, isTransient, Lives } from './read-removals.ts';
 import { RemovalCauses } from './removal-causes.ts';
 
 export interface SummaryRemoval extends CausedRemoval {
-  /** The prefix of its API server; undefined for a plain key. */
+  /** The key prefix of the API server that stored the object, or undefined if the key is not a Kubernetes object. */
   registry: string | undefined;
   /** The first later revision that created the key, or cancelled its deletion. */
   recreated: Revision | undefined;
@@ -63,8 +63,8 @@ function byRevision(left: KeyEvent, right: KeyEvent): number {
 }
 
 /**
- * Returns whether a write marks its object for deletion. The mark of an encrypted namespace is recognised later, so another summary
- * may have the same write without it.
+ * Returns whether a write sets its object's deletionTimestamp. For an encrypted namespace, that is inferred only later, so two summaries
+ * may disagree about the same write.
  */
 function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;
@@ -88,7 +88,7 @@ function followLives(
   for (const event of events) {
     const { key, revision } = event;
     const before = newest.get(key);
-    // Summaries may overlap.
+    // Skip an event that was already processed. Summaries may overlap, so the same event can occur twice.
     if (before?.revision === revision) continue;
     // An unreadable write is skipped, so that it does not seem to remove a deletionTimestamp.
     if (before !== undefined && isMark(before) && event.write !== undefined && !event.write.lifecycle) continue;
@@ -107,17 +107,17 @@ function followLives(
   return { removals: lives.removals(), cancelled };
 }
 
-/** Fills in the creation and the kind of a removal whose earlier writes are unknown. */
+/** Fills in the creation revision of a removed key whose earlier writes are unknown, and guesses whether its removal was routine. */
 function complete(removal: Removal, creations: readonly Revision[]): void {
   const { object, began } = removal;
   removal.created ||= creations.findLast((revision) => revision < began) ?? 0;
   if (object === undefined || object.uid !== undefined || object.isRoutine) return;
   if (isForeign(object.location)) removal.object = undefined;
-  // Nearly all Pods and ReplicaSets have a controller, but Jobs are often made by hand.
+  // The object's owners are unknown, so guess: nearly all Pods and ReplicaSets have a controller, whereas Jobs are often created by users.
   else object.isRoutine = isRoutineObject(object.location, object.location.plural !== 'jobs');
 }
 
-/** Returns whether a key below the registry belongs to another program than the API server. */
+/** Returns whether a key under the API server's prefix was written by some other program. */
 export function isForeign(location: ObjectLocation): boolean {
   return location.kind === undefined && location.group === '' && !isTransient(location);
 }

@@ -21,7 +21,10 @@ import { openValue, plainValue, type SavedObject } from '../undelete/decode-key.
 import type { LiveKey, LeftOutCause, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { hasSameContent, isPlainData, ownerNamesOf } from './object-content.ts';
 
-/** Fields that an update may set once, and never clear. Source: Validate...Update in kubernetes/pkg/apis/core/validation/validation.go. */
+/**
+ * The fields that Kubernetes allows to be set once, but never to be cleared. Source: Validate...Update in
+ * kubernetes/pkg/apis/core/validation/validation.go.
+ */
 const SET_ONCE: Readonly<Record<string, readonly string[] | undefined>> = {
   Pod: ['spec.nodeName', 'spec.ephemeralContainers', 'spec.schedulingGates'],
   Node: ['spec.podCIDR', 'spec.podCIDRs', 'spec.providerID'],
@@ -38,14 +41,16 @@ export interface Circumstances {
 }
 
 /**
- * Decides what a rollback does with an object that is both in the backup (`saved`) and in the cluster (`current`). It is reverted as by an
- * update through the API server: its generation rises, and its status and finalizers stay. So controllers see an ordinary change.
+ * Decides what a rollback does with an object that is both in the backup (`saved`) and in the cluster (`current`). The object is reverted
+ * as if it were updated through the API server: its generation is incremented, and its status and finalizers are kept. Controllers
+ * therefore see an ordinary change.
  * @returns `present` if nothing differs, the unencrypted bytes to write (`plain`), or the `reason` to leave the object alone.
  */
 export function compareVersions(saved: SavedObject, current: LiveKey, circumstances: Circumstances): Comparison {
   const { options, removedUids, withStatus } = circumstances;
   const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
-  // An object with a `role` was not selected, and is only related to a selected one. The rules of undelete apply to it.
+  // An object with a `role` was not selected by the user, and is only related to a selected object. Such objects, and objects that are
+  // being deleted, are compared as in an undelete.
   if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, current, options);
   if (!('object' in saved.stored && 'object' in live.stored)) {
     const isEncrypted = saved.stored.form === 'encrypted' || live.stored.form === 'encrypted';
@@ -88,7 +93,8 @@ function whyNotRevertible(
 ): LeftOutCause | undefined {
   const differs = (path: string): boolean =>
     !isDeepStrictEqual(fieldAt(old, ...path.split('.')), fieldAt(now, ...path.split('.')));
-  // The labels and annotations of claims and volumes may be reverted, because every upgrade of a chart changes them.
+  // Only the labels and annotations of claims and volumes may be reverted, not their spec. Reverting those is allowed because every upgrade
+  // of a Helm chart changes them.
   if (VOLUME_KINDS.has(kind)) return isRecreated || differs('spec') ? { reason: 'volume' } : undefined;
   if (kind === 'CustomResourceDefinition' && losesStoredVersion(old, now)) {
     return { reason: 'immutable', detail: 'status.storedVersions' };

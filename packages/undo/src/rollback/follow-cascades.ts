@@ -18,7 +18,7 @@ import type { Removal } from './rollback-types.ts';
 const CLAIMS_PATH = 'persistentvolumeclaims';
 const GUARDED_PATHS = [CLAIMS_PATH, 'persistentvolumes', 'namespaces', DEFINITIONS_PATH];
 
-/** An object that needs a confirmation, and that Kubernetes deletes because of other deletions. */
+/** An object that Kubernetes would delete as a result of the rollback's deletions, and whose deletion the user must confirm. */
 export interface Cascade extends Removal {
   /** The keys of the removals that cause this one, as `nameOfKey` gives them. */
   causes: ReadonlySet<string>;
@@ -26,7 +26,7 @@ export interface Cascade extends Removal {
 
 interface Scope extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> {
   store: ReadableStore;
-  /** By `nameOfKey`: objects that get their old owners before anything is deleted. */
+  /** The keys (as `nameOfKey` returns them) of the objects whose old ownerReferences are restored before anything is deleted. */
   reverted: ReadonlySet<string>;
 }
 
@@ -62,7 +62,10 @@ export async function followCascades(removals: readonly Removal[], scope: Scope)
   return cascades;
 }
 
-/** Returns the prefixes to which these removals may cascade. A namespaced object can own only objects of its namespace. */
+/**
+ * Returns the key prefixes under which Kubernetes may delete dependents of the removed objects. A namespaced object can own only objects in
+ * its own namespace.
+ */
 function prefixesToSearch(removals: readonly Removal[], roots: readonly string[]): string[] {
   const objects = removals.flatMap(({ object }) => object ?? []);
   return [...Map.groupBy(objects, (object) => rootOf(object, roots))].flatMap(([root, ofRoot]) => {
@@ -85,8 +88,9 @@ class CauseSearch {
   }
 
   /**
-   * Returns the keys of the removals that cascade to an object. The garbage collector deletes it only when none of its owners is left.
-   * @param path The keys visited so far, which ends cycles of owners.
+   * Returns the keys of the removals that cascade to an object. The garbage collector deletes an object only when none of its owners is
+   * left.
+   * @param path The keys visited so far. They are used to detect owners that form a cycle.
    */
   async causesAbove(name: string, today: LiveKey, path: ReadonlySet<string>): Promise<string[]> {
     const { registryPrefixes, encryption, reverted } = this.#scope;

@@ -18,7 +18,7 @@ import {
 export function contentOf(object: JsonObject, withStatus = false): JsonObject {
   const content = cleanManifest(object);
   delete objectIn(content['metadata'])['finalizers'];
-  // A controller collects the rules of an aggregated ClusterRole.
+  // The rules of an aggregated ClusterRole are not reverted, because a controller computes them.
   if (content['kind'] === 'ClusterRole' && 'aggregationRule' in content) delete content['rules'];
   return withStatus && object['status'] !== undefined ? { ...content, status: object['status'] } : content;
 }
@@ -34,7 +34,7 @@ export function ownerNamesOf(object: JsonObject): string[] {
     .toSorted();
 }
 
-/** True for a custom resource without the subresource `status`: people write its status like any other field. */
+/** Returns true for a custom resource whose CRD has no `status` subresource. Users write its status like any other field. */
 export function hasOwnStatus(location: ObjectLocation, definition: StoredObject | undefined): boolean {
   if (!isCustom(location) || definition === undefined || !('object' in definition)) return false;
   const spec = objectIn(definition.object['spec']);
@@ -42,7 +42,10 @@ export function hasOwnStatus(location: ObjectLocation, definition: StoredObject 
   return places.every((place) => fieldAt(place, 'subresources', 'status') === undefined);
 }
 
-/** Secrets and ConfigMaps have no status, so an encrypted one can be replaced or removed without the API server's keys. */
+/**
+ * Returns true for Secrets and ConfigMaps. They have no status, so they can be replaced or deleted even if they are encrypted and the API
+ * server's keys are not available.
+ */
 export function isPlainData({ kind }: ObjectLocation): boolean {
   return kind === 'Secret' || kind === 'ConfigMap';
 }

@@ -28,12 +28,12 @@ export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
 
 /** An object of the running cluster that did not exist at the revision to which the rollback returns. */
 export interface NewObject extends SavedObject {
-  /** The live key when the plan was made. */
+  /** The state of the key in the running cluster when the plan was made. */
   today: LiveKey;
 }
 
 export interface RemovalOptions extends UndeleteOptions {
-  /** A Helm release is rolled back, so objects with `helm.sh/resource-policy: keep` stay. */
+  /** True if a Helm release is being rolled back. Objects with `helm.sh/resource-policy: keep` are then not deleted. */
   isRelease?: boolean;
 }
 
@@ -68,14 +68,18 @@ export function judgeNewObjects(
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
-  // An object whose kind or compression this version cannot decode may have finalizers. Any other unreadable value is not an object.
+  // If this version of etcd-ops cannot decode the object's kind or compression, it may still be an object with finalizers. Any other
+  // unreadable value is not a Kubernetes object at all.
   if (stored.form === 'unreadable') {
     return stored.apiVersion === undefined && stored.frameProblem === undefined ? undefined : 'api-version';
   }
   return isRelease === true && isKeptByHelm(stored.object) ? 'kept' : undefined;
 }
 
-/** Returns the object with a deletionTimestamp, encrypted as it is now. Returns undefined if the key can be deleted at once. */
+/**
+ * Returns the object with a deletionTimestamp, encrypted in the same way as its current value. Returns undefined if the key can be deleted
+ * at once.
+ */
 export function deletionValue(
   { key, object, today }: Pick<Removal, 'key' | 'object' | 'today'>,
   encryption: UndeleteOptions['encryption'],

@@ -21,14 +21,14 @@ export interface RollbackInput {
    * were then.
    */
   saved: readonly DecodedKey[];
-  /** By `nameOfKey`: the selected keys of the running cluster. */
+  /** The selected keys in the running cluster, indexed by `nameOfKey`. */
   selected: ReadonlyMap<string, LiveKey>;
   moment: Pick<Moment, 'get'>;
   store: ReadableStore;
-  /** `keep` lists what must not be deleted, such as `claims`. `isNamed` is true if the request names kinds or keys. */
+  /** `keep` lists what must not be deleted, such as `claims`. `isNamed` is true if the user specified particular kinds or keys. */
   options: RemovalOptions & { keep: readonly Guarded[]; isNamed: boolean };
   nowMs: number;
-  /** Plans the creations and reverts of objects, for a target other than etcd. */
+  /** Replaces the default planning of creations and reverts. It is used if the objects are not written directly to etcd. */
   planWrites?: (saved: readonly SavedObject[], removedUids: ReadonlySet<string>) => Promise<PlannedWrites>;
 }
 
@@ -57,7 +57,7 @@ class RollbackPlanner {
 
   async plan(): Promise<RollbackSteps> {
     const { selected, options } = this.#input;
-    // An object whose deletion had begun counts as gone.
+    // Do not restore an object that was already being deleted at the target point in time.
     const saved = this.#input.saved.filter(({ stored }) => stored === undefined || !isBeingDeleted(stored));
     const [oldObjects, newObjects]: [SavedObject[], NewObject[]] = [[], []];
     for (const one of saved) {
@@ -107,9 +107,9 @@ class RollbackPlanner {
   }
 
   /**
-   * Skips a key because of its past or current lease, and returns whether it did. etcd deletes keys when their lease ends, so the lease of
-   * a live key is still active. If the key were changed, its program would continue as the leader or lock holder while a second program
-   * acquires the key.
+   * Leaves a key out of the plan because of its past or current lease, and returns whether it did. The lease of an existing key is always
+   * active, because etcd deletes the key when its lease ends. If the rollback changed such a key, the program that holds the lease would
+   * continue to act as the leader or lock holder, while a second program could acquire the key.
    */
   #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
     const { leasedKeys } = this.#input.options;
@@ -185,7 +185,10 @@ class RollbackPlanner {
     return { ...plan, steps };
   }
 
-  /** Finds the claims that are deleted when a StatefulSet is scaled down, or drops that revert if claims must be kept. */
+  /**
+   * Finds the claims that Kubernetes would delete because the rollback scales down a StatefulSet. If claims must be kept, the StatefulSet
+   * is not reverted.
+   */
   async #guardScaling(wanted: readonly RollbackStep[]): Promise<{ writes: RollbackStep[]; scaledAway: Removal[] }> {
     const { store, options } = this.#input;
     const [writes, scaledAway]: [RollbackStep[], Removal[]] = [[], []];
@@ -233,7 +236,7 @@ class RollbackPlanner {
         removals.has(key),
       );
       if (container === undefined) continue;
-      // Kubernetes runs the finalizers of the objects that it deletes, so it does not matter whether etcd-ops can read them.
+      // Kubernetes deletes this object itself and runs its finalizers, so it does not matter whether etcd-ops can read those finalizers.
       removals.set(name, {
         ...one,
         guard: one.guard === 'encrypted' ? undefined : one.guard,

@@ -10,7 +10,7 @@ import type { RollbackStep } from './rollback-types.ts';
  * Adapts a planned write of a rollback after a conflict. `step.today` is the object as the plan saw it, and `today` is the object now. If
  * only its status or finalizers changed, the returned step keeps those changes. This is common: controllers write a status many times a
  * second while a release fails.
- * @returns `done` if an object to delete is already terminating; undefined when anything else changed, which is not overwritten.
+ * @returns `done` if an object to delete is already terminating; undefined if anything else has changed. The object is then left as it is.
  */
 export function rebaseStep(
   step: RollbackStep,

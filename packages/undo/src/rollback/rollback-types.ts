@@ -10,11 +10,11 @@ export type Guarded = (typeof GUARDED)[number];
 
 export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
   action: 'create' | 'revert' | 'delete';
-  /** Undefined removes the key. A deletion with a value sets the object's deletionTimestamp. */
+  /** The value to write, or undefined to delete the key. If a deletion step has a value, that value sets the object's deletionTimestamp. */
   value: Buffer | undefined;
-  /** The live key when the plan was made, or undefined if it did not exist. */
+  /** The state of the key in the running cluster when the plan was made, or undefined if the key did not exist. */
   today: LiveKey | undefined;
-  /** The status is part of the object's content; see `hasOwnStatus`. */
+  /** True if the object's status is reverted too. See `hasOwnStatus`. */
   withStatus?: boolean;
 }
 
@@ -22,21 +22,21 @@ export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
 export interface Removal {
   key: Buffer;
   object: ObjectLocation | undefined;
-  /** The live key when the plan was made. */
+  /** The state of the key in the running cluster when the plan was made. */
   today: LiveKey;
   guard?: Guarded | undefined;
   /** The namespace, CRD or owner whose deletion makes Kubernetes delete this key. The rollback does not delete the key itself. */
   goesWith?: Buffer | undefined;
-  /** Its deletion has begun already. */
+  /** True if the object was already being deleted when the plan was made. */
   isPending?: boolean;
   /** Whether a controller that remains may recreate the object. */
   isGenerated?: boolean;
 }
 
 export interface RollbackSteps extends Omit<UndeletePlan, 'steps'> {
-  /** In the order of writing. Objects are deleted last, when nothing refers to them any more. */
+  /** The steps in the order in which they are written. Objects are deleted last, when nothing refers to them any more. */
   steps: RollbackStep[];
-  /** The keys of the steps that delete, and those that Kubernetes deletes. */
+  /** All keys that will be deleted, either by the rollback's own steps or by Kubernetes as a result of them. */
   removals: Removal[];
 }
 

@@ -15,7 +15,7 @@ const INFRASTRUCTURE = new Set<string | undefined>([
 
 /**
  * Returns why a rollback must leave a key alone, or undefined if it may change the key.
- * @param isAsked The user named the key or its kind, which allows changes to `INFRASTRUCTURE` kinds.
+ * @param isAsked True if the user specified this key or its kind explicitly, which allows changes to `INFRASTRUCTURE` kinds.
  */
 export function untouchedReason(
   key: string,
@@ -27,7 +27,9 @@ export function untouchedReason(
   return !isAsked && INFRASTRUCTURE.has(location.kind) ? 'infrastructure' : internalReason(location);
 }
 
-/** True for the objects that running processes write all the time, and that a rollback leaves alone unless they are named. */
+/**
+ * True for the objects that running processes write all the time, and that a rollback leaves alone unless the user selects them explicitly.
+ */
 export function isVolatile(location: ObjectLocation): boolean {
   const { kind } = location;
   return kind === 'Event' || kind === 'Lease' || INFRASTRUCTURE.has(kind) || internalReason(location) !== undefined;

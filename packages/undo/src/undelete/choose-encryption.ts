@@ -5,13 +5,16 @@ import type { UndeleteOptions } from './undelete-types.ts';
 
 const NAMED_KEY = 'encryption-key=';
 
-/** How a restored object is encrypted at rest: with this key, not at all (`plain`), or with the backup's ciphertext (`as-it-is`). */
+/**
+ * How a restored object is encrypted at rest. It is encrypted with the given key, stored unencrypted (`plain`), or written with its
+ * original ciphertext from the backup (`as-it-is`).
+ */
 export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
 
 /**
- * Chooses how to encrypt a restored object so that the API server can read it. One value that it cannot decrypt breaks the listing of the
- * whole kind. The evidence is how the live objects of that kind are stored. Their *form* is `plain`, or a provider with a key name, such as
- * `aescbc:v1:key1`.
+ * Chooses how to encrypt a restored object so that the API server can read it. If the API server cannot decrypt even one value, listing
+ * that whole kind fails. The choice is based on how the existing objects of that kind are stored. The *form* of a stored object is `plain`,
+ * or a provider with a key name, such as `aescbc:v1:key1`.
  * @returns undefined if no choice is known to be readable, and the user has not accepted that risk.
  */
 export function chooseSealing(
@@ -20,7 +23,7 @@ export function chooseSealing(
   { encryption, accept }: UndeleteOptions,
 ): Sealing | undefined {
   const formsOfKind = evidence.formsByKind.get(saved.location.kindPrefix);
-  // A kind without live objects is judged by a stand-in: another kind that falls under the same encryption rule.
+  // If no object of this kind exists, use the objects of another kind that falls under the same encryption rule.
   const live = formsOfKind ?? evidence.standInsByKind.get(saved.location.kindPrefix);
   if (encryption !== undefined && saved.stored.form !== 'encrypted') {
     const sealing = configuredSealing(saved, live, encryption);
@@ -29,7 +32,8 @@ export function chooseSealing(
   const form = encryptionOf(saved.value);
   // `unchanged` has the forms whose key is proven to be the same secret as at the time of the backup.
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
-  // `--accept encryption-key` without a name applies only to kinds without live objects. Otherwise the key was probably rotated.
+  // `--accept encryption-key` without a key name applies only to kinds that have no existing objects. If objects exist and none uses the
+  // backup's key, that key was probably rotated.
   const isAccepted =
     accept.some((risk) => risk.startsWith(NAMED_KEY) && hasKeyName(saved.value, risk.slice(NAMED_KEY.length))) ||
     (accept.includes('encryption-key') && formsOfKind === undefined);
@@ -38,8 +42,8 @@ export function chooseSealing(
 }
 
 /**
- * Chooses the encryption key for a restored object. The key that the cluster's objects use takes precedence over the order in the
- * configuration, which may be an old file that was kept for a retired key.
+ * Chooses the encryption key for a restored object. The key that the cluster's existing objects use is preferred to the first key in the
+ * EncryptionConfiguration, because the user may have passed an old configuration file to decrypt the backup.
  */
 function configuredSealing(
   saved: SavedObject,
@@ -56,22 +60,23 @@ function configuredSealing(
   if (newest !== undefined) return newest[0];
   const plainRevision = live.encryptions.get(PLAIN);
   if (plainRevision === undefined || live.encryptions.size > 1) return undefined;
-  // All existing objects are plain. If one is newer than our ciphertext, encryption was turned off; otherwise it was turned on after them.
+  // All existing objects are unencrypted. If one of them is newer than the encrypted object in the backup, encryption has been turned off.
+  // Otherwise, encryption was turned on after they were written.
   if (saved.decrypted === undefined || plainRevision > saved.modRevision) return PLAIN;
   return unprovenSealing(saved, encryption);
 }
 
-/** Chooses the encryption where no live object shows which key the API server has. */
+/** Chooses the encryption if no existing object shows which encryption key the API server has. */
 function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Sealing | undefined {
   const writer = encryption.writerOf(saved.location);
   if (writer === 'kms') return undefined;
   if (writer === PLAIN || encryption.foundAt === undefined) return writer;
-  // The API server may not have loaded the newest key of an automatically detected file. So the object's own key is used, which the API
-  // server once had and the file still contains.
+  // Use the key with which the object was encrypted in the backup. The API server had that key once, and the file still contains it. The
+  // newest key in an automatically detected file is less safe, because the API server may not have loaded it yet.
   return saved.decrypted?.key;
 }
 
-/** Returns the bytes to write for the plain bytes of an object. */
+/** Encrypts the bytes of an object as `Sealing` specifies, and returns the value to write to etcd. */
 export function seal(
   saved: SavedObject,
   plain: Buffer,

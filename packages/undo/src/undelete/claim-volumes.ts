@@ -35,7 +35,10 @@ export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning
   };
 }
 
-/** Follows syncBoundClaim and syncVolume in kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go. */
+/**
+ * Predicts what Kubernetes does with a restored claim and its volume. It follows syncBoundClaim and syncVolume in
+ * kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go.
+ */
 function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimData {
   if (!('object' in claim.stored)) return 'unknown';
   if (volumeNameOf(claim) === '') return 'unbound';

@@ -11,7 +11,7 @@ export interface ClusterEvidence {
   standInsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` for which the API server has an APIService. */
   servedVersions: ReadonlySet<string>;
-  /** Groups that an extension API server serves: their objects need no CustomResourceDefinition. */
+  /** The API groups that an extension API server serves. Their objects need no CustomResourceDefinition. */
   extensionGroups: ReadonlySet<string>;
   /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
@@ -33,9 +33,9 @@ export const NO_EVIDENCE: ClusterEvidence = {
 export interface LiveForms {
   /** Maps each form, as {@link encryptionOf} names it, to the highest revision of an object in that form. */
   encryptions: ReadonlyMap<string, number>;
-  /** The forms whose secret is known to be the same as at the time of the backup. */
+  /** The forms whose encryption key is known to be unchanged since the backup. An equal key name alone would not show that. */
   unchanged: ReadonlySet<string>;
-  /** Maps each given key that decrypts a live object to the highest revision of such an object. */
+  /** Maps each supplied encryption key that decrypts an existing object to the highest revision of such an object. */
   keys: ReadonlyMap<EncryptionKey, number>;
   apiVersions: ReadonlySet<string>;
 }
@@ -50,13 +50,19 @@ export function encryptionOf(value: Uint8Array): string {
   return `${provider}:${version}:${keyName}${keyId === undefined ? '' : `:${keyId}`}`;
 }
 
-/** Returns what `--accept encryption-key=...` calls the key of a form: its name, or the key id of KMS v2. */
+/**
+ * Returns the name by which `--accept encryption-key=...` refers to the encryption key in a form such as `aescbc:v1:key1`. That is the
+ * key's name, or the key ID for KMS v2.
+ */
 export function keyNameOf(form: string): string {
   // The name of a KMS v2 plugin has no colon.
   return form.replace(/^kms:v2:[^:]*:|^[^:]*:[^:]*:/, '');
 }
 
-/** Returns whether `--accept encryption-key=<name>` means the key of a value. A name may be cut at a colon, as release 0.8 advised. */
+/**
+ * Returns whether `name`, as given in `--accept encryption-key=<name>`, refers to the key with which a value is encrypted. A name that is
+ * cut off at a colon also matches, because release 0.8 printed such names in its advice.
+ */
 export function hasKeyName(value: Buffer, name: string): boolean {
   const encryption = readEncryption(value);
   if (encryption?.version !== 'v1') return name === keyNameOf(encryptionOf(value));

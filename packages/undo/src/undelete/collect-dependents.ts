@@ -5,7 +5,7 @@ import { nameOfKey, type UndeleteOptions } from './undelete-types.ts';
 
 interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> {
   moment: Pick<Moment, 'get' | 'keys'>;
-  /** By `nameOfKey`: the keys that were read already. */
+  /** The keys that were already read, in the form that `nameOfKey` returns. */
   known: Pick<ReadonlySet<string>, 'has'>;
 }
 

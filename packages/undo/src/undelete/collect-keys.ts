@@ -26,9 +26,15 @@ interface CollectOptions {
   /** A memory budget, for a process that also serves other requests. */
   memory?: Pick<PlanShare, 'take'> | undefined;
   encryption?: EncryptionConfig | undefined;
-  /** Reads objects that were waiting for their finalizers as they were then, instead of from before their deletion began. */
+  /**
+   * If true, an object that was waiting for its finalizers is read as it was at that point in time. By default, its last version from
+   * before the deletion began is read.
+   */
   keepsDeleting?: boolean | undefined;
-  /** Leaves out the claims of selected workloads, because manifests and copies do not take over disks. */
+  /**
+   * If true, the claims of selected workloads are not added, because exported manifests and copies of objects do not reuse the original
+   * disks.
+   */
   isCopy?: boolean | undefined;
 }
 
@@ -52,7 +58,7 @@ export async function collectKeys(
     );
   const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
     const one = read(found);
-    // A compressed object is held and written at its full size.
+    // Count the uncompressed size, because a compressed object is kept in memory and written back uncompressed.
     const valueBytes = (one.stored === undefined ? one.value : plainValue(one)).length;
     bytes += found.key.length + valueBytes;
     if (bytes > PAST_BYTES_MAX) throw tooMuch();
@@ -83,7 +89,7 @@ async function beforeDeletion(
 ): Promise<DecodedKey> {
   if (!hasDeletionBegun(saved)) return saved;
   for await (const { put } of moment.versions(saved.key)) {
-    // An earlier version belongs to another object of the same name.
+    // Stop at a deletion. Any version before it belongs to an earlier object with the same name.
     if (put === undefined) break;
     const older = read(put);
     if (!hasDeletionBegun(older)) return older;
@@ -101,6 +107,9 @@ function tooMuch(): EtcdOpsError {
       en: `The selected keys are larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
     },
-    remedy: { en: 'Restore the keys in several smaller selections: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批恢复。' },
+    remedy: {
+      en: 'Restore the keys in several smaller selections: by namespace, kind or prefix.',
+      zh: '请按命名空间、类型或前缀分批恢复。',
+    },
   });
 }

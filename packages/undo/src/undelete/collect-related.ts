@@ -12,7 +12,7 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import { rootOf, type SavedObject, type KeyRole, type DecodedKey } from './decode-key.ts';
 import { WORKLOADS } from './write-order.ts';
 
-/** The built-in cluster-wide kinds that charts install. */
+/** The etcd paths of the built-in cluster-scoped kinds that Helm charts install. */
 const CHART_PATHS = [
   'clusterroles',
   'clusterrolebindings',
@@ -38,9 +38,9 @@ interface Collecting {
 }
 
 /**
- * Yields the backed-up keys that an undelete needs besides the selected objects, each with its role. `implied` keys are restored if
- * missing: namespaces, the resources of a CRD, and the claims of workloads. So are `outside` keys, the cluster-scoped objects of a Helm
- * release. `context` keys, the volumes of claims, are only consulted.
+ * Yields the backed-up keys that an undelete needs besides the selected objects, each with its role. Namespaces, the resources of a CRD and
+ * the claims of workloads get the role `implied`. The cluster-scoped objects of a Helm release get the role `outside`. Keys with either
+ * role are restored if they are missing. The volumes of claims get the role `context`, and are only read.
  */
 export async function* relatedKeys(
   selected: readonly SavedObject[],
@@ -69,7 +69,7 @@ export async function* relatedKeys(
   }
 }
 
-/** Returns the claims of the selected workloads, which would otherwise be restored onto empty disks. */
+/** Returns the claims of the selected workloads. Without their claims, the restored workloads would start with empty disks. */
 function claimsOfWorkloads(selected: readonly SavedObject[]): Set<string> {
   return new Set(
     selected.flatMap(({ location, stored }) =>

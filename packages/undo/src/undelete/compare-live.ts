@@ -21,11 +21,14 @@ import { adopterOf } from './generated-objects.ts';
 import { openValue, plainValue, type SavedObject } from './decode-key.ts';
 import type { LiveKey, LeftOutCause, UndeleteOptions } from './undelete-types.ts';
 
-/** Kinds whose binding and size describe a disk, which no write to etcd changes. */
+/** The kinds whose binding and size describe a real disk. Writing an old spec to etcd would not change that disk. */
 export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim']);
-/** Kinds whose spec has values that Kubernetes assigned to that one object: addresses, a node, or a selector with the uid. */
+/**
+ * The kinds whose spec contains values that Kubernetes assigns to each individual object, such as IP addresses, a node, or a selector with
+ * the object's uid.
+ */
 const BOUND_KINDS = new Set(['Service', 'Pod', 'Job', 'ResourceClaim']);
-/** Fields that the API server lets no update change, because other objects depend on them. */
+/** The fields that the API server does not allow to be updated, because other objects depend on them. */
 const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
   Deployment: ['spec.selector'],
   DaemonSet: ['spec.selector'],
@@ -35,13 +38,16 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
   CustomResourceDefinition: ['spec.scope', 'spec.names.kind'],
 };
 
-/** `present` means that no write is needed. Otherwise it has the plain bytes that revert the object, or why it is left out. */
+/**
+ * The result of comparing a backed-up object with the existing one. It is `present` if no write is needed, the unencrypted bytes that
+ * revert the object, or the reason why the object is left out.
+ */
 export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
 /**
  * Decides what an undelete does with a backed-up object (`saved`) whose key exists in the cluster with other bytes. An object with a `role`
- * was not selected itself, and is never overwritten. If the object was created anew, the reason is `recreated` where `--overwrite` would
- * help, and `identity` where the new object cannot take the old content.
+ * was not selected itself, and is never overwritten. If the object was deleted and created again, it is left out with the reason
+ * `recreated` if `--overwrite` would restore it, or with the reason `identity` if the new object cannot take the old content.
  */
 export function compareWithLive(saved: SavedObject, current: LiveKey, options: UndeleteOptions): Comparison {
   const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
@@ -77,7 +83,10 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
   return overwrites ? { plain } : { reason: 'recreated' };
 }
 
-/** Returns the reason to report for a changed object. A Helm release counts as uninstalled if its record exists and says so. */
+/**
+ * Returns the reason to report for an object that has changed since the backup. For a Helm release record with the status `uninstalled`,
+ * the reason says that the release was uninstalled.
+ */
 function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['reason'] {
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
@@ -98,7 +107,7 @@ export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): 
 export function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
   if (BOUND_KINDS.has(kind)) return 'spec';
   if (kind === 'Secret' && old['type'] === TOKEN_SECRET) return 'data.token';
-  // Kubelets do not watch immutable ConfigMaps and Secrets.
+  // Do not overwrite an immutable ConfigMap or Secret. Kubelets do not watch those objects, so running pods would not see the change.
   if ((kind === 'Secret' || kind === 'ConfigMap') && now['immutable'] === true) return 'immutable';
   const at = (object: JsonObject, path: string): unknown => fieldAt(object, ...path.split('.'));
   return IMMUTABLE[kind]?.find((path) => !isDeepStrictEqual(at(old, path), at(now, path)));
@@ -111,11 +120,14 @@ interface Versions {
   options: UndeleteOptions;
 }
 
-/** Compares two versions of an object, ignoring what Kubernetes writes, and owner references that an earlier undelete removed. */
+/**
+ * Compares two versions of an object, ignoring the fields that Kubernetes sets. Owner references that an earlier undelete removed are
+ * ignored too.
+ */
 function hasSameContent(saved: SavedObject, { old, now, isRecreated, options }: Versions): boolean {
   if (!isDeepStrictEqual(cleanManifest(old), cleanManifest(now))) return false;
   if (isRecreated) return true;
-  // The status is compared for custom resources, because it can be their only state and no controller may restore it.
+  // For custom resources, compare the status too. It may hold data that exists nowhere else, and that no controller would recreate.
   const hasOwnStatus = options.overwrite && isCustom(saved.location);
   if (hasOwnStatus && !isDeepStrictEqual(old['status'], now['status'])) return false;
   const [owners, liveOwners] = [old, now].map((object) => objectIn(object['metadata'])['ownerReferences']);

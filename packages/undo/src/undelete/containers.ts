@@ -17,9 +17,9 @@ export function isNamespaceOrCrd({ location: { kind } }: { location: ObjectLocat
 
 /** What a plan needs to know about an object's CustomResourceDefinition. */
 export interface Place {
-  /** The versions of the definition, or `unknown` if it is encrypted. */
+  /** The API versions that the CRD defines, or `unknown` if the CRD is encrypted. */
   versions: readonly string[] | 'unknown' | undefined;
-  /** The plan writes the definition. */
+  /** True if the CRD is itself restored by this plan. */
   isNew: boolean;
 }
 
@@ -33,7 +33,7 @@ export class Containers {
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
   readonly #definitions = new Map<string, Place | 'terminating'>();
-  /** Terminating namespaces are left out of the plan, instead of being awaited and then restored. */
+  /** If true, terminating namespaces are left out of the plan. If false, the undelete waits until they are gone and then restores them. */
   readonly #skipsTerminating: boolean;
 
   constructor(
@@ -53,7 +53,10 @@ export class Containers {
     }
   }
 
-  /** Returns the live key of an object. A key in a terminating namespace counts as absent, because it will be gone before the writes. */
+  /**
+   * Returns the state of an object's key in the running cluster. A key in a terminating namespace counts as absent, because it will be
+   * deleted before the undelete writes anything.
+   */
   outlastingKey({ key, location }: SavedObject): LiveKey | undefined {
     const namespace = namespaceOf(location);
     return namespace !== undefined && this.#terminating.has(namespace) ? undefined : this.#live.get(nameOfKey(key));

@@ -8,9 +8,9 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { nameOfKey, type SavedKey } from './undelete-types.ts';
 
-/** A value below the registry, decoded. */
+/** The decrypted and decoded value of a Kubernetes object. */
 export interface OpenedValue {
-  /** The form `encrypted` remains only for values that no given key decrypts. */
+  /** The decoded object. Its `form` is `encrypted` only if none of the supplied keys can decrypt it. */
   stored: StoredObject;
   decrypted?: Decrypted | undefined;
 }
@@ -32,14 +32,14 @@ export type KeyRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'contex
  */
 export type Ending = 'finished' | 'erased';
 
-/** A saved key in the registry of an API server. */
+/** A Kubernetes object from the backup, with its decoded value. */
 export interface SavedObject extends SavedKey, OpenedValue {
   location: ObjectLocation;
   role?: KeyRole | undefined;
   ending?: Ending | undefined;
 }
 
-/** Any saved key; the values of objects are decoded. */
+/** A key from the backup. If it is a Kubernetes object, its value is decoded. */
 export type DecodedKey =
   | SavedObject
   | (SavedKey & { location?: undefined; stored?: undefined; role?: KeyRole | undefined });
@@ -56,7 +56,7 @@ export function decodeKey(
 
 /**
  * Decrypts a value if one of the given keys fits, and decodes its object.
- * @param key bytes, or as {@link nameOfKey} gives them.
+ * @param key The etcd key, as bytes or as the string that {@link nameOfKey} returns.
  */
 export function openValue(key: Buffer | string, value: Buffer, encryption: EncryptionConfig | undefined): OpenedValue {
   const decrypted = encryption?.decrypt(typeof key === 'string' ? Buffer.from(key, 'latin1') : key, value);
@@ -73,7 +73,7 @@ export function plainValue({ value, decrypted }: Pick<SavedObject, 'value' | 'de
   return withoutCompression(decrypted?.plain ?? value);
 }
 
-/** Edits the plain bytes of a readable object, and encrypts them as they were. */
+/** Edits the unencrypted bytes of a readable object, and encrypts the result in the same way as the original. */
 export function editValue(
   { key, value }: { key: Buffer; value: Buffer },
   encryption: EncryptionConfig | undefined,

@@ -15,8 +15,8 @@ const DEPTH_MAX = 4;
 const FOLDERS_MAX = 2_000;
 
 /**
- * Returns the registry prefixes (kube-apiserver's `--etcd-prefix`) for the user's selection, `words`. Prefixes that the user gave win.
- * Otherwise they are detected in the data, with `/registry` as the default.
+ * Returns the registry prefixes (kube-apiserver's `--etcd-prefix`) for the user's selection, `words`. Prefixes that the user specified take
+ * precedence. Otherwise they are detected in the data, with `/registry` as the default.
  * @param find Returns the prefixes in the data; called only when they matter.
  * @throws EtcdOpsError USAGE when objects are selected and the data is of several Kubernetes clusters.
  */
@@ -25,7 +25,8 @@ export async function settleRegistries(
   find: () => Promise<string[]>,
 ): Promise<string[]> {
   const given = (words.registryPrefixes ?? [REGISTRY_PREFIX]).map(normalPrefix);
-  // The default prefix does not count as a choice, because flags and older clients send it even if the user set nothing.
+  // The default prefix is not treated as the user's choice, because the command line and older clients send it even if the user specified
+  // nothing.
   if (given.join() !== REGISTRY_PREFIX) return given;
   const paths = [...(words.keys ?? []), ...(words.prefix === undefined ? [] : [words.prefix])].map((text) =>
     nameOfKey(keyBytes(text)),

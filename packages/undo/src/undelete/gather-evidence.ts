@@ -33,13 +33,16 @@ export interface GatherOptions {
   registryPrefixes: readonly string[];
   encryption?: EncryptionConfig | undefined;
   /**
-   * The backed-up state from which the saved keys were read. Without it, an encryption key with the same name is assumed to be the same
-   * key.
+   * The backed-up state from which the saved keys were read. It is used to check that an encryption key is unchanged. If it is omitted, two
+   * encryption keys with the same name are assumed to be the same key.
    */
   moment?: Pick<Moment, 'get'> | undefined;
 }
 
-/** Reads what an undelete plan needs from the running cluster: the live values of the saved keys, and what restoring them depends on. */
+/**
+ * Reads everything from the running cluster that an undelete plan needs. That is the current values of the keys to restore, and the state
+ * of the objects on which restoring them depends.
+ */
 export async function gatherEvidence(
   saved: readonly DecodedKey[],
   { store, registryPrefixes, encryption, moment }: GatherOptions,
@@ -67,7 +70,7 @@ function keysOf(names: Iterable<string>): Buffer[] {
   return [...names].map((name) => Buffer.from(name, 'latin1'));
 }
 
-/** Returns the keys of an object's namespace, definition, volume and snapshot content. */
+/** Returns the keys of an object's namespace, CRD, PersistentVolume and VolumeSnapshotContent, as far as it has them. */
 function neededKeys(object: SavedObject, roots: readonly string[]): string[] {
   const { namespace } = object.location;
   const namespaces = namespace === undefined ? [] : roots.map((root) => `${root}/namespaces/${namespace}`);
@@ -128,7 +131,7 @@ async function readOwners(
     if (owner === undefined) continue;
     const { stored } = openValue(key, owner.value, encryption);
     // The uid of an encrypted owner cannot be read, so it is assumed to match. If it does not, Kubernetes deletes the dependent again, and
-    // the verification reports that.
+    // the check after the undelete reports it as missing.
     if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
     const facts = 'object' in stored ? factsOf(stored.object) : undefined;
     if (facts?.isBeingDeleted === false) uids.add(facts.uid);
@@ -139,11 +142,11 @@ async function readOwners(
 interface OwnerSearch {
   root: string;
   store: ReadableStore;
-  /** A cache, shared between calls. */
+  /** A cache of the plural resource names in each API group, which is shared between calls. */
   pluralsByGroup: Map<string, readonly string[]>;
 }
 
-/** Returns the keys that the owner of an object can have: in the same namespace, or cluster-wide. */
+/** Returns the etcd keys at which an object's owner may be stored. The owner is either in the same namespace or cluster-scoped. */
 export async function findOwnerKeys(
   owner: OwnerReference,
   namespace: string | undefined,
@@ -156,8 +159,8 @@ export async function findOwnerKeys(
 }
 
 /**
- * Finds the key prefixes for objects of the owner's kind. For a custom kind only its definition has the plural, which is part of the
- * definition's name.
+ * Finds the key prefixes for objects of the owner's kind. The key prefix contains the plural of the kind. For a custom kind, the plural is
+ * taken from the name of its CRD.
  */
 async function findPaths(
   { apiVersion, kind }: OwnerReference,

@@ -40,9 +40,9 @@ export async function gatherForms(
 }
 
 /**
- * Returns the key prefix of another kind that is encrypted like this one, for a kind without live objects. Namespaces and cluster
- * roles always exist, and in practice only a wildcard encrypts them, which covers the other kinds, too. With a configuration, its
- * rules tell which kind shares a key.
+ * For a kind without existing objects, returns the key prefix of another kind that is encrypted in the same way. If an
+ * EncryptionConfiguration is available, its rules show which kind uses the same key. Otherwise namespaces and cluster roles are used. They
+ * always exist, and in practice they are encrypted only by a wildcard rule, which also covers the other kinds.
  */
 function standInOf({ location }: SavedObject, { roots, encryption }: Scope): string | undefined {
   const root = rootOf(location, roots);
@@ -58,9 +58,9 @@ const STAND_INS = Object.fromEntries(
 );
 
 interface Wanted {
-  /** Forms in which values would be written as they are. */
+  /** The encryption forms of the backed-up values that would be written unchanged. */
   encryptions: Set<string>;
-  /** Keys with which values would be encrypted. */
+  /** The encryption keys with which values would be encrypted again. */
   keys: Set<EncryptionKey>;
   apiVersions: Set<string>;
 }
@@ -108,9 +108,9 @@ function keepHighest<Key>(revisions: Map<Key, number>, key: Key, revision: numbe
 }
 
 /**
- * Returns whether a live value shows that its encryption secret is unchanged since the backup. The name of a key says nothing about its
- * secret. But if a ciphertext from the backup still exists, its secret must still be configured, because the API server could not list its
- * kind otherwise. A key id of KMS v2 is unique.
+ * Returns whether an existing value proves that its encryption key is unchanged since the backup. An equal key name proves nothing, because
+ * the secret behind the name may have been replaced. But if a ciphertext from the backup still exists unchanged, its secret must still be
+ * configured, or the API server could not list that kind. For KMS v2, an equal key ID is enough, because key IDs are unique.
  */
 async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);

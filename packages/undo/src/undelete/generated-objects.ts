@@ -2,7 +2,7 @@ import { factsOf, fieldAt, isDeleteHook, objectIn, textIn, type ObjectLocation }
 import type { SavedObject, DecodedKey } from './decode-key.ts';
 import type { LeftOutReason } from './undelete-types.ts';
 
-/** Heartbeats of API servers. */
+/** The resources in which API servers write their heartbeats. */
 const HEARTBEATS = ['masterleases', 'peerserverleases'];
 /** For each kind, the owner kinds whose controllers adopt an ownerless object by its labels or name. */
 const ADOPTERS: Readonly<Record<string, readonly string[] | undefined>> = {
@@ -10,7 +10,7 @@ const ADOPTERS: Readonly<Record<string, readonly string[] | undefined>> = {
   ControllerRevision: ['StatefulSet', 'DaemonSet'],
   PersistentVolumeClaim: ['StatefulSet'],
 };
-/** Kinds whose controller names the objects of this kind after their owner. */
+/** For each kind, the owner kinds whose controllers derive the object's name from the owner's name. */
 const NAMED_AFTER: Readonly<Record<string, readonly string[] | undefined>> = {
   Pod: ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'],
   EndpointSlice: ['Service'],
@@ -21,7 +21,7 @@ const NAMED_AFTER: Readonly<Record<string, readonly string[] | undefined>> = {
 
 /** Returns why an object is internal to the API server and is never restored, or undefined for other objects. */
 export function internalReason({ kind, group, plural }: ObjectLocation): LeftOutReason | undefined {
-  // An old table of service IPs or node ports would release addresses that are in use.
+  // Never restore the allocation records of service IPs and node ports. An old record would mark addresses as free that are in use.
   if (kind === 'IPAddress' || (group === '' && plural === 'ranges')) return 'allocation';
   return group === '' && HEARTBEATS.includes(plural) ? 'ephemeral' : undefined;
 }
@@ -44,7 +44,7 @@ export class GeneratedObjects {
     return isGenerated ? 'generated' : undefined;
   }
 
-  /** Guesses from its name, `<owner>-<suffix>`, whether an encrypted object has a controller. */
+  /** Guesses whether an encrypted object has a controller, by checking whether its name has the form `<owner>-<suffix>`. */
   #isNamedAfterOwner({ location: { kind = '', namespace, name } }: SavedObject): boolean {
     const owner = /^(.+)-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5,10})$/.exec(name)?.[1];
     if (owner === undefined) return false;
@@ -53,7 +53,9 @@ export class GeneratedObjects {
   }
 }
 
-/** Returns true for objects that a controller creates from another object, and creates again when that object is restored. */
+/**
+ * Returns true for an object that a controller creates from a parent object. The controller creates it again when the parent is restored.
+ */
 function isMadeByController({ location, stored }: SavedObject): boolean {
   if (!('object' in stored)) return false;
   const { owners, labels } = factsOf(stored.object);
@@ -83,7 +85,7 @@ function isMadeByController({ location, stored }: SavedObject): boolean {
   }
 }
 
-/** True for the ConfigMap that a controller keeps up to date in each namespace. */
+/** Returns true for the ConfigMap `kube-root-ca.crt`, which a controller keeps up to date in each namespace. */
 export function isPublishedCa({ kind, name }: ObjectLocation): boolean {
   return kind === 'ConfigMap' && name === 'kube-root-ca.crt';
 }
@@ -93,7 +95,9 @@ export function isHistory({ kind }: ObjectLocation): boolean {
   return kind === 'ReplicaSet' || kind === 'ControllerRevision';
 }
 
-/** Returns the uid of the only owner, if its controller would adopt the object. */
+/**
+ * Returns the uid of an object's only owner, if the owner's controller would adopt the object when it is restored without ownerReferences.
+ */
 export function adopterOf({ location, stored }: SavedObject): string | undefined {
   const [owner, ...others] = 'object' in stored ? factsOf(stored.object).owners : [];
   if (owner === undefined || others.length > 0 || !owner.apiVersion.startsWith('apps/')) return undefined;

@@ -12,7 +12,10 @@ const HOLDERS_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
 /** The namespace controller removes this finalizer when the namespace is empty. */
 const OWN_FINALIZER = 'kubernetes';
-/** Source of the conditions and their words: pkg/controller/namespace/deletion/status_condition_utils.go in Kubernetes. */
+/**
+ * The namespace conditions and messages that report what blocks a deletion. Source:
+ * pkg/controller/namespace/deletion/status_condition_utils.go in Kubernetes.
+ */
 const CONTENT_REMAINING = 'NamespaceContentRemaining';
 const FINALIZERS_REMAINING = 'NamespaceFinalizersRemaining';
 const REMAINING_KIND = /(?<![a-z0-9.-])([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resource instances/g;
@@ -32,7 +35,7 @@ export interface HeldNamespace {
 interface NamespaceSearch {
   /** The prefix of the API server. */
   root: string;
-  /** The kinds that are searched until the namespace controller has reported which kinds remain. */
+  /** The kinds to search for blocking objects if the namespace controller has not yet reported which kinds remain. */
   likelyKinds: readonly StoredKind[];
   /** Returns the readable objects of a kind in the namespace, each with its key. */
   list: (kind: StoredKind) => Promise<[key: string, object: JsonObject][]>;
@@ -69,7 +72,10 @@ export async function findHolders(
   };
 }
 
-/** Whether any object belongs to a namespace other than `names`. An undelete can then proceed without waiting for those namespaces. */
+/**
+ * Returns whether any of the objects belongs to a namespace other than those in `names`. An undelete can then restore those objects without
+ * waiting until the namespaces in `names` are gone.
+ */
 export function reachesBeyond(objects: readonly (ObjectLocation | undefined)[], names: readonly string[]): boolean {
   return objects.some((object) => {
     const namespace = object && namespaceOf(object);

@@ -10,11 +10,12 @@
  * 4. `writeSteps` writes the steps in stages, with conditional transactions that are throttled when etcd slows down.
  *
  * Guarantees:
- * - No value is written without evidence that the API server can read it, because one unreadable value breaks the listing of its kind.
+ * - No value is written without evidence that the API server can read it, because a single unreadable value makes listing all objects of
+ *   that kind fail.
  * - An owner is written in an earlier stage than its dependents, because the garbage collector deletes an object whose owners it has not
  *   seen. The exceptions are ReplicaSets, ControllerRevisions and claims, which are written first without owners and are then adopted.
- * - A namespace is written in the same transaction as its default service account, which a controller would otherwise create with another
- *   uid.
+ * - A namespace is written in the same transaction as its default service account, because a controller would otherwise create a new
+ *   service account with another uid.
  * - A stage begins only after all earlier stages are written.
  * - The spec of an existing claim or volume is never reverted.
  *

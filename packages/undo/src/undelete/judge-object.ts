@@ -3,7 +3,10 @@ import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { SavedObject } from './decode-key.ts';
 import type { AcceptedRisk, LeftOutCause } from './undelete-types.ts';
 
-/** API servers store their own two JSON kinds in these versions, which none has served since 1.22. */
+/**
+ * The API versions in which API servers store CRDs and APIServices. Every API server can decode them, although none has served them since
+ * 1.22.
+ */
 const ALWAYS_DECODED = new Set(['apiextensions.k8s.io/v1beta1', 'apiregistration.k8s.io/v1beta1']);
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
 
@@ -22,7 +25,8 @@ export function firstRisk(saved: SavedObject, circumstances: Circumstances): Lef
   const { accept } = circumstances;
   const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
-    // The reason `api-version` would advise the user to write a value that breaks the listing of its kind.
+    // Report a value that cannot be decompressed as `no-object`. The reason `api-version` would suggest using `--accept`, but writing this
+    // value would make listing its kind fail.
     if ('frameProblem' in stored) return { reason: 'no-object', detail: stored.problem };
     const { apiVersion } = stored;
     if (apiVersion === undefined || !canServerDecode(saved, apiVersion, circumstances)) {
@@ -45,9 +49,9 @@ function canServerDecode(
 }
 
 /**
- * Returns whether a served API version is a later one of the stored version's group. A stored version need not be served: 1.34
- * stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable versions before those that it
- * serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
+ * Returns whether `served` is a later version of the same API group as `stored`. If so, the API server can decode the stored version. A
+ * stored version need not be served: 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable
+ * versions before those that it serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
  */
 function isLaterVersion(served: string, stored: string): boolean {
   const [newer, older] = [splitApiVersion(served), splitApiVersion(stored)];

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import type { DecodedKey, Ending, SavedObject } from './decode-key.ts';
 
-/** Returns whether a Job or Pod has finished. Restored without its status, it would run again. */
+/** Returns whether a Job or Pod has finished. If it were restored without its status, it would run again. */
 export function isFinished(kind: string | undefined, object: JsonObject): boolean {
   if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textIn(fieldAt(object, 'status', 'phase')));
   const ends = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
@@ -32,8 +32,8 @@ export function hasEnding(one: DecodedKey): one is SavedObject {
 }
 
 /**
- * Returns the ending that a later version of an object shows.
- * @param before The ending that the versions before it show.
+ * Checks a later version of an object, and returns whether it shows that a Job or pod has `finished`, or that a volume was `erased`.
+ * @param before The result for the preceding versions.
  */
 export function endingOf(
   { location: { kind } }: SavedObject,
@@ -45,7 +45,8 @@ export function endingOf(
   if (kind === 'PersistentVolume') {
     return isReleased(object) && erasingPolicyOf(object) === 'Delete' ? 'erased' : undefined;
   }
-  // A pod that is being deleted does not count as finished, because the kubelet also gives it a final phase.
+  // A pod that is being deleted does not count as finished, because the kubelet also sets the phase Succeeded or Failed when it stops such
+  // a pod.
   return isFinished(kind, object) && !factsOf(object).isBeingDeleted ? 'finished' : before;
 }
 

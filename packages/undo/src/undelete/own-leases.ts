@@ -8,8 +8,8 @@ const OWN_PREFIX = 0x0e_7c_d0n;
 const RANDOM_BITS = 40;
 
 /**
- * Returns an id for a lease that replaces an expired lease. No program renews the new lease, and a later rollback recognises that by its
- * id.
+ * Returns an ID for a new lease that replaces an expired lease of a restored key. No program renews the new lease. The ID has a fixed
+ * prefix, by which a later rollback recognises that no program holds it.
  */
 export function newOwnLease(): bigint {
   return (OWN_PREFIX << BigInt(RANDOM_BITS)) | BigInt(randomInt(2 ** RANDOM_BITS));

@@ -23,13 +23,19 @@ import { byNeed } from './write-order.ts';
 const UNKNOWN_FIELD = /"(\?\d+)":\[/;
 
 /**
- * Why a key has no manifest. `generated`: Kubernetes creates the object itself. `finished`: the Job or pod would run again. `deleted-then`:
- * it was already terminating in the backup. `snapshot`: a volume snapshot needs its original uid.
+ * The reasons why a key gets no manifest. Some need an explanation:
+ * - `generated`: Kubernetes creates the object itself.
+ * - `finished`: the Job or pod would run again.
+ * - `deleted-then`: the object was already being deleted in the backup.
+ * - `snapshot`: a volume snapshot needs its original uid.
  */
 export type ManifestOmission = 'generated' | 'finished' | 'deleted-then' | 'encrypted' | 'unreadable' | 'snapshot';
 /**
- * A warning about a manifest. `token`: it is the Secret of a service account token. `volume-retained`, `volume-deleted`: the claim keeps or
- * loses its `volumeName`. `unknown-field`: see `UNKNOWN_FIELD`. `old-version`: it has an alpha or beta API version.
+ * The warnings about a manifest:
+ * - `token`: it is the Secret of a service account token.
+ * - `volume-retained`, `volume-deleted`: it is a claim, which keeps or loses its `volumeName`.
+ * - `unknown-field`: it has a field that this version of etcd-ops cannot name (`UNKNOWN_FIELD`).
+ * - `old-version`: it has an alpha or beta API version.
  */
 export type ManifestCaveat = 'token' | 'volume-retained' | 'volume-deleted' | 'unknown-field' | 'old-version';
 
@@ -41,24 +47,24 @@ export interface ManifestNote<Reason> {
 }
 
 export interface ManifestPlan {
-  /** In the order in which to apply them. */
+  /** The manifests, in the order in which they must be applied. */
   manifests: JsonObject[];
-  /** The object of each manifest. */
+  /** The backed-up object from which each manifest was made. */
   sources: SavedObject[];
   omitted: ManifestNote<ManifestOmission>[];
   caveats: ManifestNote<ManifestCaveat>[];
 }
 
 export interface ManifestOptions {
-  /** Includes what controllers create. */
+  /** Whether to include the objects that controllers create. */
   generated: boolean;
-  /** For a client that accepts an object that exists already. */
+  /** Includes the default ServiceAccount. Set it if the caller does not fail on an object that already exists. */
   keepsDefaultAccount?: boolean;
-  /** For a client that asks whether a VolumeSnapshot still exists. */
+  /** Includes volume snapshots. Set it if the caller checks for itself whether each VolumeSnapshot still exists. */
   keepsSnapshots?: boolean;
 }
 
-/** Turns saved objects into manifests that are safe to apply, and names all that is omitted or changed. */
+/** Converts objects from a backup to manifests that are safe to apply. It also lists every object that was omitted or changed. */
 export function planManifests(
   saved: readonly DecodedKey[],
   { generated, keepsDefaultAccount = false, keepsSnapshots = false }: ManifestOptions,
@@ -104,8 +110,8 @@ function omissionOf(saved: SavedObject): Finding<ManifestOmission> | undefined {
 }
 
 /**
- * Returns whether this is a default ServiceAccount without settings. Kubernetes creates one in each new namespace, which races with
- * `kubectl apply` and makes it fail.
+ * Returns whether this is a default ServiceAccount without settings. Kubernetes creates one in each new namespace, and `kubectl apply` can
+ * fail if it tries to create the same account at the same time.
  */
 function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   if (!isDefaultAccount(location) || !('object' in stored)) return false;

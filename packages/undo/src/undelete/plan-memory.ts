@@ -4,7 +4,10 @@ const MIB = 1024 ** 2;
 
 /** One plan's share of the memory budget. Disposing it frees the memory for other plans. */
 export interface PlanShare extends Disposable {
-  /** @throws EtcdOpsError LIMIT_EXCEEDED when this plan alone takes too much, PLANS_BUSY when it does together with others. */
+  /**
+   * Reserves memory for this plan.
+   * @throws EtcdOpsError LIMIT_EXCEEDED if this plan alone exceeds the budget, PLANS_BUSY if it does so together with other plans.
+   */
   take: (bytes: number) => void;
 }
 
@@ -39,7 +42,8 @@ export class PlanMemory {
 }
 
 /**
- * The memory budget for the plans of a service. A restorer may have only 768 MiB, and also reads the current values of the selected keys.
+ * The memory budget for all undelete plans in one service process. It is small because the restorer service may have only 768 MiB in total,
+ * and also has to hold the current values of the selected keys.
  */
 export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 

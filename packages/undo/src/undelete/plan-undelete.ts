@@ -31,13 +31,19 @@ import {
 import { isLostSnapshot, snapshotContentKeyOf } from './volume-snapshots.ts';
 import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
 
-/** Maximum rounds of delaying encrypted objects behind possible owners. Each adds two stages, and two seconds, to the writing. */
+/**
+ * The maximum number of times that encrypted objects are moved to a later stage, so that they are written after their possible owners. Each
+ * round adds two stages, and two seconds, to the undelete.
+ */
 const DELAYS_MAX = 2;
 
 export interface PlanInput {
   /** The selected keys at the chosen point in time, and the objects related to them. */
   saved: readonly DecodedKey[];
-  /** By {@link nameOfKey}: the current state of the same keys, and of the objects that they need; absent keys have no entry. */
+  /**
+   * The current state of the saved keys, and of the objects that they need, indexed by {@link nameOfKey}. Keys that do not exist have no
+   * entry.
+   */
   live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
@@ -48,7 +54,7 @@ export interface PlanInput {
 /** An object that has passed its own checks, and is written unless its owners are gone. `sealing` says how to encrypt it. */
 interface Wanted extends Candidate {
   saved: SavedObject;
-  /** The live key, or undefined if the object is to be created. */
+  /** The state of the key in the running cluster, or undefined if the object is to be created. */
   today: LiveKey | undefined;
   sealing: Sealing;
   isGenerated: boolean;
@@ -62,7 +68,7 @@ export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
   const volumes = new VolumePlanner(input);
   for (let skipsTerminating = false; ;) {
-    // A namespace or CRD may turn out to have lost its owner. The objects in it are then planned again.
+    // Planning may show that a namespace or CRD cannot be restored because its owner is gone. The objects in it must then be planned again.
     const known = ownerless.size;
     const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
     if (ownerless.size !== known) continue;
@@ -132,7 +138,7 @@ class Planner {
     this.#plan.leftOut.push({ key, object: location, ...refusal });
   }
 
-  /** Judges an object on its own; its owners are checked afterwards. */
+  /** Decides whether an object can be restored, without considering its owners. The owners are checked afterwards. */
   #consider(saved: SavedObject): Wanted | undefined {
     const today = this.#containers.outlastingKey(saved);
     // Encryption hides whether `doubtful` and `suspected` objects should be restored, so they are only reported.
@@ -174,7 +180,8 @@ class Planner {
       typeof usual === 'object' && 'plain' in usual ? usual : (reprieveClaim(saved, today, options) ?? usual);
     if (compared === 'present') return compared;
     if ('reason' in compared) {
-      // Helm replaces the Job of a hook with each upgrade.
+      // Report a finished Job as `finished`, not as recreated, unless the user selected it by name. Helm replaces the Job of a hook with
+      // each upgrade.
       return compared.reason === 'identity' && !isNamed && hasFinished(saved) ? { reason: 'finished' } : compared;
     }
     if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
@@ -189,7 +196,8 @@ class Planner {
     const { plain } = compared;
     const { location } = saved;
     const stored = plain.equals(plainValue(saved)) ? saved.stored : readStoredObject(plain);
-    // An API server serves a kind only shortly after it has seen the CRD. A VolumeSnapshot is written after its VolumeSnapshotContent.
+    // Write some objects one stage later. A custom resource must wait for its new CRD, because the API server takes a short time to start
+    // serving the kind. A VolumeSnapshot must wait for its VolumeSnapshotContent.
     const delay = Number(place.isNew) + Number(snapshotContentKeyOf(saved) !== undefined);
     const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : delay;
     const isGenerated = this.#generated.reasonOf(saved) !== undefined || isPublishedCa(location);
@@ -213,8 +221,9 @@ class Planner {
   }
 
   /**
-   * Keeps ReplicaSets and ControllerRevisions only for workloads that the plan creates; an existing workload has moved on. Workloads are
-   * then written one stage after these and their claims, because their controllers would otherwise create new ones.
+   * Restores ReplicaSets and ControllerRevisions only for the workloads that the plan creates. A workload that still exists has its own,
+   * newer ones. The workloads are written one stage after those objects and their claims, because their controllers would otherwise create
+   * new ones.
    */
   #withHistory(wanted: readonly Wanted[]): Wanted[] {
     const created = createdUids(wanted);
@@ -226,7 +235,8 @@ class Planner {
       if (!hasOwner) this.#leaveOut(one.saved, { reason: 'generated' });
       return hasOwner;
     });
-    // An existing claim is reverted together with its StatefulSet, whose controller would hand it to a stopping pod again.
+    // Only new claims delay the workloads. An existing claim is reverted in the same stage as its StatefulSet, whose controller would
+    // otherwise make a stopping pod the claim's owner again.
     const isNewClaim = ({ location, today }: Wanted): boolean =>
       location.kind === 'PersistentVolumeClaim' && today === undefined;
     if (kept.some((one) => isHistory(one.location) || isNewClaim(one))) {
@@ -236,9 +246,9 @@ class Planner {
   }
 
   /**
-   * Builds the write step of an object. An object that its restored owner will adopt is written first, without ownerReferences. With them,
-   * the garbage collector would delete it before the owner exists. If it were written after the owner, the controller would already have
-   * created a new object with its name.
+   * Builds the write step of an object. If the object's restored owner will adopt it, the object is written before the owner and without
+   * ownerReferences. With ownerReferences, the garbage collector would delete it because the owner does not exist yet. If it were written
+   * after the owner, the controller would already have created a new object with its name.
    */
   #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
     const { saved, today, sealing, isGenerated, location } = candidate;
@@ -263,7 +273,7 @@ class Planner {
     const present = new Set(this.#plan.present.map(nameOfKey));
     const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
     const erased = new Set(objects.flatMap(({ key, ending }) => (ending === 'erased' ? nameOfKey(key) : [])));
-    // A claim that exists, perhaps from an earlier run, is still reported if its volume is gone.
+    // Report a claim whose volume is gone, even if the claim itself already exists, for example because an earlier undelete restored it.
     const hasLostVolume = (claim: SavedObject): boolean => wasBound(claim) && !live.has(volumeKeyOf(claim)!);
     const missing = claims.filter((claim) => !present.has(nameOfKey(claim.key)) || hasLostVolume(claim));
     return missing.map((claim) => {

@@ -36,7 +36,7 @@ import {
 } from './undelete-types.ts';
 import { snapshotContentKeyOf } from './volume-snapshots.ts';
 
-/** The kinds whose pods hold a claim until they have stopped. */
+/** The workload kinds. After such a workload is deleted, its pods keep using their claims until they have stopped. */
 const POD_MAKERS = new Set<string | undefined>(['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod']);
 
 interface Compared {
@@ -49,7 +49,7 @@ interface Compared {
 /**
  * Classifies a volume. It is `endangered` if its reclaim policy will erase it along with its claim. It is `kept` if an earlier run has
  * switched it to Retain, so that its original policy must be restored. Returns undefined if there is nothing to do.
- * @param isClaimGoing The claim is gone, or it or its namespace is being deleted.
+ * @param isClaimGoing True if the claim is gone or is being deleted, or if its namespace is being deleted.
  */
 export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<KeptVolume, 'key' | 'claim'> | undefined {
   const [former, policy] = [formerPolicyOf(volume), erasingPolicyOf(volume)];
@@ -66,7 +66,7 @@ export function isScratchClaim(claim: JsonObject): boolean {
   );
 }
 
-/** Describes an existing claim that has taken the name of an old one, but not its volume. */
+/** Describes a claim that was recreated with the name of a deleted claim, but is not bound to the deleted claim's volume. */
 export function replacementOf(key: string, old: JsonObject, current: JsonObject | undefined): ReplacedClaim[] {
   if (current === undefined || factsOf(current).isBeingDeleted) return [];
   const [volume, newVolume] = [
@@ -77,8 +77,8 @@ export function replacementOf(key: string, old: JsonObject, current: JsonObject 
 }
 
 /**
- * Saves the claim of a StatefulSet that was scaled down with `whenScaled: Delete`. The stopping pod now owns the claim, which would be
- * deleted with it. Returns the unencrypted claim without that owner reference.
+ * Prevents the deletion of a claim whose StatefulSet was scaled down with `whenScaled: Delete`. The stopping pod now owns the claim, which
+ * would be deleted with it. Returns the unencrypted claim without that owner reference.
  */
 export function reprieveClaim(
   saved: SavedObject,
@@ -110,8 +110,8 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
 }
 
 /**
- * Marks the terminating claims that an undelete must wait for, because the pods of a deleted workload are still stopping. The restored
- * controller would replace those claims with empty ones, so their deletion must complete first.
+ * Marks the terminating claims that the stopping pods of a deleted workload still use. The undelete waits until those claims are deleted,
+ * and then restores them. If it restored the workload first, the workload's controller would replace them with empty claims.
  */
 export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
@@ -129,8 +129,8 @@ export function withAwaitedClaims(
  */
 export class VolumePlanner {
   /**
-   * The live state that the other writes are planned against. In it, cancelled deletions are undone, and protected volumes have their
-   * original reclaim policy.
+   * The state of the running cluster as the rest of the plan should see it. In this view, the deletions that will be cancelled are already
+   * cancelled, and the volumes that were switched to Retain have their original reclaim policy.
    */
   readonly live: ReadonlyMap<string, LiveKey>;
   readonly #input: Compared;
@@ -171,7 +171,8 @@ export class VolumePlanner {
     const namespaceObject = this.#objectAt(`${root}/namespaces/${namespace}`);
     const isNamespaceTerminating = namespaceObject !== undefined && factsOf(namespaceObject).isBeingDeleted;
     if (isScratchClaim(old)) return;
-    // The controller of a namespace that is being deleted would delete the claim again.
+    // A claim's deletion cannot be cancelled while its namespace is being deleted, because the namespace controller would delete the claim
+    // again.
     const isStayingClaim = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
     if (isStayingClaim) this.#notePending(claim, old);
     const location = locateIn(key, this.#input.options.registryPrefixes);
@@ -196,7 +197,7 @@ export class VolumePlanner {
     const key = nameOfKey(saved.key);
     const current = this.#objectAt(key);
     if (current === undefined) return;
-    // A released volume may be deleted because its provisioner has removed the disk.
+    // Do not cancel the deletion of a released volume, because its provisioner may already have erased the disk.
     const isErased = wasKeptLate(current) || (isReleased(current) && erasingPolicyOf(current) !== undefined);
     if (!isErased && saved.location.kind === 'PersistentVolume') this.#notePending(saved, old);
     const [former, claim] = [formerPolicyOf(current), claimOf(current, saved.location)];
@@ -227,8 +228,8 @@ export class VolumePlanner {
   }
 
   /**
-   * Makes a step write a volume with the policy Retain. With its original policy, the volume would be released and erased if Kubernetes saw
-   * it before its claim.
+   * Changes a step so that it writes its volume with the reclaim policy Retain. With the original policy, Kubernetes would release and
+   * erase the volume if it saw the volume before its claim.
    */
   #asKept(step: UndeleteStep): UndeleteStep {
     const { saved, options } = this.#input;

@@ -14,7 +14,7 @@ import { planManifests, type ManifestOmission } from './plan-manifests.ts';
 import type { SavedObject, DecodedKey } from './decode-key.ts';
 import type { LeftOutKey, LeftOutReason } from './undelete-types.ts';
 
-/** A saved object as a manifest, from which a new object with a new uid is made. */
+/** An object from the backup in the form of a manifest. Creating it gives a new object with a new uid. */
 export interface PortableObject {
   source: SavedObject & { stored: { object: JsonObject } };
   /** The key at which the new object is stored. */
@@ -39,7 +39,7 @@ const OMISSIONS: Readonly<Record<ManifestOmission, LeftOutReason>> = {
 
 /**
  * Turns saved objects into manifests with their owners, for the same namespace or another one.
- * @throws EtcdOpsError USAGE unless the objects for another namespace come from exactly one.
+ * @throws EtcdOpsError USAGE if the objects are to be copied to another namespace, but do not come from exactly one namespace.
  */
 export function portableObjects(
   saved: readonly DecodedKey[],
@@ -91,13 +91,16 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
       en: `${say.option('to-namespace', to)} needs objects from exactly one other namespace, but the selection has ${names.join(', ') || 'none'}`,
       zh: `--to-namespace ${to} 只接受来自另一个命名空间的对象，而当前选中的命名空间为：${names.join('、') || '无'}`,
     }),
-    remedy: (say) => ({ en: `Select the source namespace with ${say.option('namespace')}.`, zh: '请用 --namespace 选择。' }),
+    remedy: (say) => ({
+      en: `Select the source namespace with ${say.option('namespace')}.`,
+      zh: '请用 --namespace 选择。',
+    }),
   });
 }
 
 /**
- * Adapts an object to another namespace. The original may still exist, so the copy takes nothing that only one object can have: no
- * volume, address or node port.
+ * Adapts an object to another namespace. The original may still exist, so the copy does not get the original's volume, IP address or node
+ * port, which only one object can use.
  */
 function renamed(one: PortableObject, from: string, to: string): PortableObject {
   const { manifest } = one;

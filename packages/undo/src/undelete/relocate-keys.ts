@@ -22,12 +22,12 @@ const DEPTH_MAX = 4;
 /** The kinds for which the API server fills in a token, a selector or a phase at creation. */
 const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
-/** Keys of a backup with their new names, from which a plan is made. */
+/** Keys from a backup that were renamed for a copy. The undelete plan is made from these keys. */
 export interface Relocated {
   keys: readonly DecodedKey[];
-  /** The keys that cannot be renamed. They have their old names. */
+  /** The keys that cannot be renamed, listed under their original names. */
   leftOut: LeftOutKey[];
-  /** What becomes of the volumes of renamed claims. If set, the result shows these instead of those that the planner finds. */
+  /** The volume state of each renamed claim. If it is set, the result reports these states instead of those that the planner computes. */
   claims?: ClaimVolume[];
 }
 
@@ -35,7 +35,8 @@ export interface Relocated {
  * Implements `undelete --to-prefix`. Renames keys, and leaves their values as they are. No API server reads such copies of objects, so they
  * serve only for inspection.
  * @param from The part of each key that `to` replaces.
- * @throws EtcdOpsError USAGE when a copy would land among the originals, the objects of an API server, or our own keys.
+ * @throws EtcdOpsError USAGE when a copy would overwrite a selected key or a key of etcd-ops, or would be written under the prefix of an
+ * API server.
  */
 export async function belowPrefix(
   saved: readonly DecodedKey[],
@@ -53,7 +54,7 @@ export async function belowPrefix(
     const hasTwoSlashes = from.length === 0 && to.at(-1) === 0x2f && rest[0] === 0x2f;
     const key = Buffer.concat([to, rest.subarray(Number(hasTwoSlashes))]);
     if (originals.has(nameOfKey(key)) || isProtectedKey(nameOfKey(key))) throw nameCollision(key);
-    // These providers bind a ciphertext to its key.
+    // With these encryption providers, a ciphertext can be decrypted only under its original etcd key.
     const isBound = ['aesgcm', 'kms'].includes(readEncryption(one.value)?.provider ?? '');
     const decrypted = isBound ? encryption?.decrypt(one.key, one.value) : undefined;
     if (isBound && decrypted === undefined) {
@@ -68,12 +69,12 @@ export async function belowPrefix(
 }
 
 /**
- * Refuses copies that would land below the prefix of an API server. An object that names another namespace than its key, or bytes
- * that are no object, break the API server's lists.
+ * Throws if a copy would be written under the prefix of an API server. List requests to the API server break if an object's namespace does
+ * not match its key, or if a value is not an object.
  */
 async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
-  // An API server's prefix is recognised by the key of a namespace that always exists. This maps each possible such key to a copy below
-  // that prefix.
+  // An API server's prefix is recognised by the key of the namespace `default`, which always exists. For each prefix that a copy could lie
+  // under, this maps that namespace key to one such copy.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
     const folders = nameOfKey(key).split('/').slice(0, -1);
@@ -84,7 +85,8 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
   }
   const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
   for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
-    // The namespace key is ignored if an interrupted copy of a whole registry has written it.
+    // Ignore a namespace key that this same copy has written. That happens if an earlier attempt to copy a whole API server prefix was
+    // interrupted.
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
@@ -163,8 +165,8 @@ function storedForm(one: PortableObject, to: string, nowMs: number): Buffer {
 }
 
 /**
- * Derives the uid of a copy as a UUID of version 8 (RFC 9562). It is deterministic, so that a second run finds the owners that the first
- * has written.
+ * Derives the uid of a copy as a UUID of version 8 (RFC 9562). It is deterministic, so that a repeated undelete finds the owners that the
+ * first attempt has written.
  */
 function uidOfCopy(uid: string, namespace: string): string {
   const digits = createHash('sha256').update(`${uid} ${namespace}`).digest('hex');

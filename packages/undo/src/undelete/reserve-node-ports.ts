@@ -3,7 +3,10 @@ import { openValue, plainValue, rootOf } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type UndeleteOptions, type UndeleteStep } from './undelete-types.ts';
 
-/** RangeAllocation.data: a big-endian number in which bit n stands for the port n above the first of the range. */
+/**
+ * The field number of RangeAllocation.data. The field is a big-endian bitmap, in which bit n is set if the nth port after the start of the
+ * range is in use.
+ */
 const DATA_FIELD = 3;
 /** Maximum attempts to update the table of node ports. Each conflict means that the API server allocated a port at the same time. */
 const ATTEMPTS_MAX = 5;
@@ -12,8 +15,9 @@ type Options = Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> & { stor
 
 /**
  * Marks the node ports of restored Services as used in the API server's allocation table. The API server repairs that table only every
- * three minutes, and until then it could give the same port to another Service. It reloads a table that has changed, and frees a port that
- * no Service uses. Source: kubernetes/pkg/registry/core/service, allocator/storage/storage.go and portallocator/controller/repair.go.
+ * three minutes, and until then it could give the same port to another Service. Changing the table is safe: the API server reloads a table
+ * that has changed, and frees any port that no Service uses. Source: kubernetes/pkg/registry/core/service, allocator/storage/storage.go and
+ * portallocator/controller/repair.go.
  */
 export async function reserveNodePorts(
   steps: readonly Pick<UndeleteStep, 'key' | 'value' | 'object'>[],
@@ -30,7 +34,10 @@ export async function reserveNodePorts(
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) if (await markPorts(key, ports, options)) return;
 }
 
-/** Returns false after a conflict. A table that cannot be read is left to the API server's repair. */
+/**
+ * Marks the ports in the allocation table, and returns false after a write conflict. An unreadable table is left unchanged, for the API
+ * server to repair.
+ */
 async function markPorts(key: Buffer, ports: readonly number[], { store, encryption }: Options): Promise<boolean> {
   const table = (await store.read([key])).get(nameOfKey(key));
   if (table === undefined) return true;

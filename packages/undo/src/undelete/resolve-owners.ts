@@ -22,7 +22,7 @@ export interface Candidate {
 /** A candidate that will be restored. */
 export interface Returning<One extends Candidate> {
   candidate: One;
-  /** The unencrypted value to write. That of an orphaned object has no ownerReferences. */
+  /** The unencrypted value to write. If the object is restored without its owners, the value has no ownerReferences. */
   plain: Buffer;
   isOrphaned: boolean;
   /** The stage in which it is written, which is above those of its restored owners. */
@@ -37,10 +37,10 @@ export interface ResolvedOwners<One extends Candidate> {
 interface OwnerNode<One extends Candidate> {
   candidate: One;
   owners: readonly OwnerReference[];
-  /** The candidates that own this object (`above`), and the candidates that it owns. */
+  /** The candidates that own this object. The next field has the candidates that this object owns. */
   above: OwnerNode<One>[];
   below: OwnerNode<One>[];
-  /** The number of its owners that are not decided yet. */
+  /** The number of the object's owners for which it is not yet decided whether they are restored. */
   undecided: number;
   /** The stage of the object. It is set once the object is known to be restored. */
   stage?: number;

@@ -14,7 +14,10 @@ export interface SelectionWords {
   registryPrefixes: readonly string[];
 }
 
-/** The selected keys, and how they were selected: the search for their deletion depends on it. */
+/**
+ * The selected keys, and whether they were selected by key, by prefix or as Kubernetes objects. The search for their deletion depends on
+ * that.
+ */
 export type ResolvedSelection = RangeSelection &
   (
     | { by: 'keys'; keys: readonly string[] }
@@ -25,7 +28,7 @@ export type ResolvedSelection = RangeSelection &
         namespaces: readonly string[] | undefined;
         kinds: readonly string[] | undefined;
         names: readonly string[] | undefined;
-        /** A label selector narrows the objects. */
+        /** True if the selection is narrowed by a label selector. */
         hasLabels: boolean;
       }
   );

@@ -11,9 +11,9 @@ import { openValue, type SavedObject } from './decode-key.ts';
 import type { LiveKey, UndeleteOptions } from './undelete-types.ts';
 
 /**
- * Returns a saved custom resource and the existing one in the same version, so that they can be compared. Without a webhook, an API server
- * converts by changing only the apiVersion (kubernetes.io, "Versions in CustomResourceDefinitions"). With a webhook, the resource goes back
- * to its old version, which the API server converts when it reads.
+ * Converts a backed-up custom resource and the existing one to the same API version, so that they can be compared. Without a conversion
+ * webhook, only `apiVersion` has to change (kubernetes.io, "Versions in CustomResourceDefinitions"). With a webhook, the resource is
+ * written back in its old version, and the API server converts it when reading it.
  */
 export function inOneVersion(
   saved: SavedObject,
@@ -38,12 +38,14 @@ export function inOneVersion(
   if (fieldAt(definition, 'spec', 'conversion', 'strategy') !== 'Webhook') {
     return savedAs({ ...old, apiVersion: now['apiVersion']! });
   }
-  // Only a change outside the metadata and the status raises the generation.
+  // If the uid and the generation are unchanged, the spec is unchanged too, because any change outside the metadata and the status
+  // increments the generation.
   const generationOf = (object: JsonObject): unknown => fieldAt(object, 'metadata', 'generation');
   if (factsOf(old).uid === factsOf(now).uid && generationOf(old) === generationOf(now)) {
     return savedAs({ ...now, metadata: old['metadata']! });
   }
-  // After a migration has taken a version off this list, its definition may drop it at any time.
+  // Do not write the old version unless it is still in the CRD's `storedVersions`. Once a migration has removed it from that list, it may
+  // be removed from the CRD at any time.
   const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
   if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, current];
   // The live status has the fields of the new API version, so the backed-up status is used instead.

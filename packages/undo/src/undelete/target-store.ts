@@ -2,7 +2,7 @@ import type { LiveKey } from './undelete-types.ts';
 
 export interface ConditionalPut {
   key: Buffer;
-  /** Undefined deletes the key. */
+  /** The value to write, or undefined to delete the key. */
   value: Buffer | undefined;
   /** The mod revision that the key must have, or 0 if it must not exist. */
   expectedModRevision: number;
@@ -11,10 +11,11 @@ export interface ConditionalPut {
 }
 
 /**
- * - `done`: all were written, in one revision.
- * - `conflict`: none was written, because a key is no longer at its expected revision.
- * - `too-large`: none was written, because the server's limits (`--max-txn-ops`, `--max-request-bytes`) are lower.
- * - `no-lease`: none was written, because a lease expired.
+ * The result of a transaction:
+ * - `done`: all keys were written, in one revision.
+ * - `conflict`: nothing was written, because a key is not at its expected revision.
+ * - `too-large`: nothing was written, because the request exceeds `--max-txn-ops` or `--max-request-bytes`.
+ * - `no-lease`: nothing was written, because a lease has expired.
  */
 export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 
@@ -24,7 +25,7 @@ export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 export interface TargetStore {
   /** Reads keys into a map by `nameOfKey`. Missing keys have no entry. */
   read(keys: readonly Buffer[]): Promise<Map<string, LiveKey>>;
-  /** Everything below a prefix, in pages, in order. With `keysOnly`, the values may be empty. */
+  /** Yields all keys with a prefix in key order, page by page. With `keysOnly`, the values may be empty. */
   scan(prefix: Buffer, options?: { keysOnly?: boolean }): AsyncIterable<ReadonlyMap<string, LiveKey>>;
   /** Keys below a prefix, without values. */
   names(prefix: Buffer): Promise<Buffer[]>;
@@ -34,5 +35,5 @@ export interface TargetStore {
   grantLease(ttlSeconds: number, id: bigint): Promise<bigint>;
 }
 
-/** A plan only reads. */
+/** The read-only methods of `TargetStore`, which are all that planning needs. */
 export type ReadableStore = Pick<TargetStore, 'read' | 'scan' | 'names'>;

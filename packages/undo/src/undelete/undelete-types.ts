@@ -6,7 +6,10 @@ export interface SavedKey {
   key: Buffer;
   value: Buffer;
   modRevision: number;
-  /** Orders encrypted objects, whose ownerReferences cannot be read: an owner is created before its dependents. */
+  /**
+   * The revision at which the key was created. It is used to order encrypted objects, whose ownerReferences cannot be read, because an
+   * owner is created before its dependents.
+   */
   createRevision?: number | undefined;
   /** The lease id, or 0n for none. */
   lease: bigint;
@@ -43,9 +46,10 @@ export const LEFT_OUT = {
   'deleted-then': 'its deletion had begun, and no older value is in the backup',
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
-  // Only restorers of 0.2 give this reason.
+  // Only the restorer service of version 0.2 returns this reason.
   outside: 'it belongs to a selected Helm release, but is cluster-scoped',
-  'owner-unknown': 'it was deleted soon after the selected objects, but it is encrypted, so it is unknown whether it depended on them',
+  'owner-unknown':
+    'it was deleted soon after the selected objects, but it is encrypted, so it is unknown whether it depended on them',
   uninstalled: 'this Helm record marks the release as uninstalled',
   'release-unknown': 'this Helm record is encrypted, and may mark the release as uninstalled',
   'no-owner': 'its owner no longer exists, so Kubernetes would delete it',
@@ -69,7 +73,10 @@ export type LeftOutReason = keyof typeof LEFT_OUT;
 
 /** Risks that a user can accept. */
 export const ACCEPTABLE = ['encryption-key', 'api-version', 'address'] as const;
-/** `encryption-key=key1` accepts the objects that are encrypted with this key. */
+/**
+ * A risk that the user has accepted with `--accept`. The form `encryption-key=key1` accepts the objects that are encrypted with the key
+ * `key1`.
+ */
 export type AcceptedRisk = (typeof ACCEPTABLE)[number] | `encryption-key=${string}`;
 
 export function isAcceptedRisk(text: string): text is AcceptedRisk {
@@ -80,16 +87,16 @@ export interface UndeleteStep {
   action: 'create' | 'revert';
   key: Buffer;
   value: Buffer;
-  /** The key is written only if it is still at this revision; 0: only if it does not exist. */
+  /** The key is written only if it is still at this revision. With 0, it is written only if it does not exist. */
   expectedModRevision: number;
   /** The lease that the key had, or 0n for none. The restored key gets a new lease. */
   lease: bigint;
-  /** Lower stages are written first: owners before what they own. */
+  /** The stage in which the key is written. Lower stages are written first, so that owners exist before their dependents. */
   stage: number;
   object: ObjectLocation | undefined;
-  /** Its ownerReferences were removed. */
+  /** True if the object is restored without its ownerReferences. */
   isOrphaned: boolean;
-  /** Whether controllers create and remove such objects, so that it is not a failure if they replace this object. */
+  /** True if controllers create and delete such objects. It is then not a failure if a controller replaces the restored object. */
   isGenerated?: boolean;
   /** The `createRevision` of an encrypted object, which orders the objects of one kind. */
   created?: number | undefined;
@@ -109,10 +116,11 @@ export type LeftOutCause = Pick<LeftOutKey, 'reason' | 'detail'>;
  * What became of the data of a PersistentVolumeClaim, as far as its PersistentVolume tells.
  * - `kept`: the volume exists, and is free for this claim.
  * - `deleting`: the volume exists, but Kubernetes is deleting it, or will as soon as the claim is gone.
- * - `gone`, `taken`: the volume was deleted, or belongs to another claim. The claim returns as Lost.
+ * - `gone`, `taken`: the volume was deleted, or belongs to another claim. The restored claim gets the phase Lost.
  * - `unbound`: the claim had no volume.
  * - `empty`: the claim is created in another namespace or cluster, and gets a new volume.
- * - `unknown`: one of the two is encrypted, or the plan restores the object of the volume, which says nothing about its disk.
+ * - `unknown`: the claim or the volume is encrypted, or the plan also restores the PersistentVolume object, so that the state of the disk
+ *   is unknown.
  */
 export const CLAIM_DATA = ['kept', 'deleting', 'gone', 'taken', 'unbound', 'unknown', 'empty'] as const;
 export type ClaimData = (typeof CLAIM_DATA)[number];
@@ -120,7 +128,7 @@ export type ClaimData = (typeof CLAIM_DATA)[number];
 export interface ClaimVolume {
   key: Buffer;
   object: ObjectLocation;
-  /** Name of the PersistentVolume that it had. */
+  /** The name of the PersistentVolume to which the claim was bound. */
   volume: string | undefined;
   data: ClaimData;
 }
@@ -138,7 +146,10 @@ export function isDataLost({ data }: Pick<ClaimVolume, 'data'>): boolean {
  */
 export const VOLUME_STATES = ['endangered', 'kept', 'bound', 'lost'] as const;
 
-/** A PersistentVolume that has the policy Retain while its claim is restored. Its keys are as {@link nameOfKey} gives them. */
+/**
+ * A PersistentVolume that has the policy Retain while its claim is restored. The etcd keys in it are strings as {@link nameOfKey} returns
+ * them.
+ */
 export interface KeptVolume {
   key: string;
   claim: string;
@@ -157,20 +168,23 @@ export interface KeptVolume {
  */
 export const PENDING_ACTIONS = ['cancel', 'cancelled', 'missed', 'await', 'leave'] as const;
 
-/** A claim or volume that has a deletionTimestamp, and that a finalizer still holds. */
+/** A claim or volume that has a deletionTimestamp, but still exists because of a finalizer. */
 export interface PendingDeletion {
   key: string;
   object: ObjectLocation;
   action: (typeof PENDING_ACTIONS)[number];
-  /** The garbage collector would delete it again for this owner. */
+  /**
+   * An owner of the object that does not exist any more. Even if the deletion were cancelled, the garbage collector would delete the object
+   * again.
+   */
   lostOwner?: string;
 }
 
-/** A claim that was created anew, while the volume of the old one still exists. */
+/** A claim that was deleted and created again, while the volume of the deleted claim still exists. */
 export interface ReplacedClaim {
   key: string;
   volume: string;
-  /** It is absent while the new claim is unbound. */
+  /** The name of the new claim's volume. It is absent while the new claim is unbound. */
   newVolume?: string;
 }
 
@@ -184,29 +198,35 @@ export interface UndeletePlan {
   leftOut: LeftOutKey[];
   /** The state of the volume of each claim that is not already present. */
   claims: ClaimVolume[];
-  /** Namespaces being deleted. The steps are for the time after that: write nothing, wait until they are gone, and plan again. */
+  /**
+   * The namespaces that are being deleted. If there are any, the steps apply only after those namespaces are gone: the caller must write
+   * nothing, wait until they are gone, and plan again.
+   */
   terminatingNamespaces: string[];
   /** Whether other namespaces also have steps. The steps then skip the terminating namespaces, and can be written immediately. */
   skipsTerminating?: boolean;
 }
 
 export interface UndeleteOptions {
-  /** Also revert keys that were changed since. */
+  /** Also reverts keys that exist but were changed after the restored point in time. */
   overwrite: boolean;
-  /** Restore objects whose owner is gone without their ownerReferences. */
+  /** If an object's owner is gone, restores the object without its ownerReferences. */
   orphans: boolean;
   /** Cancel the pending deletion of claims and volumes. */
   cancelDeletion?: boolean;
-  /** Whether the request names each of its objects. A Job that has finished is then restored, too. */
+  /** True if the user specified each object by name. A finished Job is then restored too. */
   namesEach?: boolean;
   /** Keys that had a lease: restore them with a new lease, or leave them out. */
-  /** The default is `renew`, except that a rollback takes no key from another live lease. */
+  /** The default is `renew`, except that a rollback does not change a key that is now attached to another active lease. */
   leasedKeys: 'renew' | 'leave-out' | undefined;
   /** Also restore events, and objects that controllers create. */
   generated: boolean;
   accept: readonly AcceptedRisk[];
   /** Default: `/registry`. */
   registryPrefixes: readonly string[];
-  /** The API server's keys: values are decrypted for all checks, and encrypted with its current key. */
+  /**
+   * The API server's encryption keys. Values are decrypted with them for all checks, and are encrypted with the current key when they are
+   * written.
+   */
   encryption?: EncryptionConfig | undefined;
 }

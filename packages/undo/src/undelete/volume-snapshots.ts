@@ -15,8 +15,8 @@ export function snapshotContentKeyOf({
 }
 
 /**
- * Returns whether a volume snapshot or its content can be restored only with the original uid. A VolumeSnapshotContent is bound to
- * one uid, so a snapshot that is recreated from its manifest cannot get it back.
+ * Returns whether a volume snapshot or its content can be restored only with the original uid. A VolumeSnapshotContent is bound to one uid,
+ * so a snapshot that is recreated from its manifest cannot be bound to it again.
  */
 export function needsItsIdentity(saved: SavedObject): boolean {
   return snapshotContentKeyOf(saved) !== undefined || isErasingContent(saved);
@@ -29,8 +29,8 @@ interface Sides {
 }
 
 /**
- * True for a VolumeSnapshot or its content if the storage system has deleted the data, or is about to. The controller would take such a
- * snapshot anew from its claim, and leave the old time in its status. Source: external-snapshotter,
+ * True for a VolumeSnapshot or its content if the storage system has deleted the data, or is about to. If such a snapshot were restored,
+ * the controller would take a new snapshot of the claim, but the status would still show the old time. Source: external-snapshotter,
  * pkg/common-controller/snapshot_controller.go.
  */
 export function isLostSnapshot(one: SavedObject, { saved, live, options }: Sides): boolean {

@@ -19,9 +19,10 @@ const FIRST_KINDS = [
 ];
 
 /**
- * Sorts objects so that those which others need come first. It orders manifests, and the keys within a *stage*: an undelete writes in
- * numbered stages, with a pause after each, so that Kubernetes sees owners before their dependents. The order matters even within a
- * transaction: the garbage collector remembers the uids of missing owners, and deletes a dependent that it sees before its owner.
+ * Sorts objects so that those which others need come first. It is used for manifests, and for the keys within one *stage* of an undelete.
+ * An undelete writes in numbered stages with a pause after each, so that Kubernetes sees owners before their dependents. The order matters
+ * even within one transaction, because the garbage collector deletes a dependent that it sees before its owner, and remembers the owner's
+ * uid as missing.
  */
 export function byNeed(left: Sortable, right: Sortable): number {
   return (
@@ -39,7 +40,7 @@ interface Sortable {
   created?: number | undefined;
 }
 
-/** Keeps each namespace next to the objects that controllers would create in it. */
+/** Sorts each Namespace object next to the objects that controllers would otherwise create in it, such as its default ServiceAccount. */
 function byNamespace(left: Sortable, right: Sortable): number {
   const [one, other] = [namespaceOfInitialObject(left.object), namespaceOfInitialObject(right.object)];
   if (one === undefined || other === undefined || one === other) return 0;
@@ -65,17 +66,20 @@ export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || isDefaultAccount(location);
 }
 
-/** Kinds whose controllers create revisions and claims at once if they find none. */
+/** The workload kinds whose controllers immediately create new revisions and claims if they find none. */
 export const WORKLOADS: ReadonlySet<string | undefined> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
-/** The distance in stages between groups of encrypted kinds. It exceeds the length of any chain of owners. */
+/**
+ * Encrypted kinds are written in groups (tiers), whose stage numbers are this far apart. The distance is larger than any chain of owners,
+ * so tiers cannot overlap.
+ */
 const TIER = 2 ** 32;
 /** Encrypted kinds that are written together with the workloads, before controllers act on any of them. */
 const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'ControllerRevision', 'PersistentVolumeClaim'];
 
 /**
  * Returns the lowest stage of an encrypted object. Its owners are unknown, and the garbage collector deletes it if it arrives before them.
- * So it follows all readable objects, and the encrypted kinds that usually own its kind.
+ * So it is written after all readable objects, and after the encrypted kinds that usually own objects of its kind.
  */
 export function earliestEncrypted(location: ObjectLocation): number {
   const { kind = '' } = location;
@@ -85,8 +89,9 @@ export function earliestEncrypted(location: ObjectLocation): number {
 }
 
 /**
- * Handles chains of owners such as encrypted A, readable B, encrypted C. B waits for A, and C may belong to B without showing it. So each
- * encrypted object moves to a stage after the older readable objects of its namespace and tier. Returns whether any has moved.
+ * Moves each encrypted object to a stage after the older readable objects of its namespace and tier, and returns whether any object was
+ * moved. This handles chains of owners such as an encrypted A that owns a readable B, which owns an encrypted C. B is written after A, and
+ * C must be written after B although its ownerReferences cannot be read.
  */
 export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
   const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;

@@ -1,13 +1,16 @@
 /** The smallest transaction size, as a share of the largest. Writing starts with it, to measure etcd's latency under little load. */
 const SHARE_MIN = 1 / 4;
 const SHARE_STEP = 1 / 16;
-/** Latency above this multiple of the lowest one counts as slow: the transactions then hold up other writers. */
+/**
+ * etcd counts as slow if the latency exceeds this multiple of the lowest measured latency. The transactions are then delaying other
+ * clients.
+ */
 const SLOW_FACTOR = 2;
-/** Transactions may grow while the latency stays below this multiple of the lowest one. */
+/** Transactions may grow while the latency stays below this multiple of the lowest measured latency. */
 const GROW_FACTOR = 1.5;
 /** Weight of a new sample in the smoothed latency, because a single slow response says little. */
 const SMOOTHING = 0.2;
-/** From this latency on, etcd counts as distant, and several transactions are kept in flight. */
+/** If the latency is at least this high, etcd is assumed to be far away on the network, and several transactions are kept in flight. */
 const DISTANT_MS = 10;
 const AT_ONCE_MAX = 4;
 const REST_MS_MAX = 5;
@@ -15,7 +18,7 @@ const SLOW_REST_MS_MAX = 50;
 
 /**
  * Throttles writes to etcd by adapting the size of transactions, the number in flight, and the pause between them. etcd applies
- * transactions one at a time, so latency above that of the quietest time means that other clients wait, too.
+ * transactions one at a time, so a latency above the lowest measured one means that other clients are being delayed too.
  */
 export class WritePace {
   #smoothedMs: number | undefined;
@@ -24,7 +27,7 @@ export class WritePace {
   #atOnce = 1;
   #restMs = 0;
 
-  /** Size of the next transaction, as a part of the largest one. */
+  /** The size of the next transaction, as a fraction of the maximum size. */
   get share(): number {
     return this.#share;
   }

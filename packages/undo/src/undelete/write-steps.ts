@@ -6,10 +6,16 @@ import { nameOfKey, type LiveKey } from './undelete-types.ts';
 import { namespaceOfInitialObject } from './write-order.ts';
 import { WritePace } from './write-pace.ts';
 
-/** Half of etcd's default limits of 128 operations and 1.5 MiB per request, so that other writers are not blocked for long. */
+/**
+ * The size limits of one transaction. They are half of etcd's default limits of 128 operations and 1.5 MiB, so that other writers are not
+ * blocked for long.
+ */
 const BATCH_KEYS_MAX = 64;
 const BATCH_BYTES_MAX = 512 * 1024;
-/** Gives an API server's watches and the garbage collector time to see owners before the objects that they own arrive. */
+/**
+ * The pause between two stages. It gives the API server's watches and the garbage collector time to see the owners before their dependents
+ * arrive.
+ */
 const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;
 /** Maximum retries of a step after conflicts. A controller that constantly writes a status could otherwise cause endless retries. */
@@ -30,11 +36,14 @@ export interface WriteOptions {
   /** The leases that still exist. Their keys are attached to them again. */
   liveLeases?: Iterable<bigint> | undefined;
   /**
-   * Judges a key that another writer has changed since the plan.
+   * Decides what to do with a key that another client has changed since the plan was made.
    * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
    */
   rebase?: ((key: Buffer, current: LiveKey) => WriteStep | 'done' | undefined) | undefined;
-  /** Awaited before each stage but the first, once the earlier ones are written. It gets the keys that were left alone so far. */
+  /**
+   * Awaited before each stage except the first, when all earlier stages are written. It receives the keys that were skipped so far because
+   * another client changed them.
+   */
   beforeStage?: ((stage: number, changedMeanwhile: readonly Buffer[]) => Promise<'stop' | void>) | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((written: number, bytes: number) => void) | undefined;
@@ -60,7 +69,8 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   const pace = new WritePace();
   // A failed transaction stays in the set, so that the next wait throws its error.
   const inFlight = new Set<Promise<void>>();
-  // A transaction may also fail during a pause, when nothing awaits it. An unhandled rejection would end the process.
+  // Collect failures as they happen. A transaction may fail during a pause, when nothing awaits it, and an unhandled rejection would end
+  // the process.
   const failed: Promise<void>[] = [];
   let stage = steps[0]?.stage ?? 0;
   try {
@@ -93,8 +103,8 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
 }
 
 /**
- * Groups the steps in order into transactions of the size that the pace allows. No batch spans two stages, and an oversized value gets its
- * own.
+ * Groups the steps, in order, into transactions of the size that `WritePace` allows. No transaction spans two stages, and an oversized
+ * value gets a transaction of its own.
  */
 function* batchesOf(
   steps: readonly WriteStep[],
@@ -105,7 +115,8 @@ function* batchesOf(
   for (const step of steps) {
     const size = step.key.length + (step.value?.length ?? 0);
     const isFull = batch.length >= BATCH_KEYS_MAX * pace.share || bytes + size > BATCH_BYTES_MAX * pace.share;
-    // A Namespace shares a transaction with its default ServiceAccount and CA ConfigMap, or controllers would create them first.
+    // Write a Namespace in the same transaction as its default ServiceAccount and CA ConfigMap. Otherwise controllers would create new ones
+    // first.
     const namespace = namespaceOfInitialObject(step.object);
     const isAttached = namespace !== undefined && namespace === namespaceOfInitialObject(batch.at(-1)?.object);
     if (batch.length > 0 && ((isFull && !isAttached) || step.stage !== batch[0]!.stage)) {
@@ -185,8 +196,9 @@ class StepWriter {
   }
 
   /**
-   * Called when a key was changed, or when a transaction whose response was lost had been applied. Keys that already have our value are
-   * done, keys that another writer changed stay, and the rest is tried again without them.
+   * Handles a transaction whose conditions failed. Either another client changed a key, or an earlier attempt was applied and only its
+   * response was lost. Keys that already have the wanted value count as written, and keys that another client changed are skipped. The
+   * remaining keys are written again.
    */
   async #writeRest(batch: readonly WriteStep[]): Promise<void> {
     const { store, signal, clock = systemClock } = this.#options;

@@ -76,7 +76,10 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
         en: `The deltas ${job.first} to ${job.last} of ${job.cluster} are encrypted, but no recipient (public key) is set to encrypt the merged delta`,
         zh: `${job.cluster} 的增量备份 ${job.first} 至 ${job.last} 已加密，但没有设置用于加密合并结果的接收者（公钥）`,
       },
-      remedy: { en: 'Specify the same recipients (public keys) that the backups are encrypted with.', zh: '请指定与备份相同的接收者。' },
+      remedy: {
+        en: 'Specify the same recipients (public keys) that the backups are encrypted with.',
+        zh: '请指定与备份相同的接收者。',
+      },
     });
   }
   const diverged = await findDivergence(options.store, job.overlaps ?? [], options);

@@ -24,8 +24,8 @@ interface User {
 
 const ROOT = 'root';
 /**
- * The longest list of permissions whose order is predictable. etcd sorts a role's permissions by their key alone, with Go's sort.Sort. That
- * sort is stable only for up to 6 elements (12 since Go 1.19), and the log does not show the Go version.
+ * If a role has more permissions than this, the order in which etcd stores them cannot be predicted. etcd sorts them by their key alone,
+ * with Go's sort.Sort. That sort is stable only for up to 6 elements (12 since Go 1.19), and the raft log does not show the Go version.
  */
 const STABLE_SORT_MAX = 6;
 const NO_HASH = { hash: new Uint8Array(0) };

@@ -148,7 +148,9 @@ export class StagedDirectory {
     let to = this.target;
     if (this.#inside) {
       if (entries.length !== 1) {
-        throw new Error(`${this.content} contains ${entries.length} entries, but only one can be moved to the target atomically`);
+        throw new Error(
+          `${this.content} contains ${entries.length} entries, but only one can be moved to the target atomically`,
+        );
       }
       from = join(this.content, entries[0]!);
       to = join(this.target, entries[0]!);

@@ -39,7 +39,7 @@ export function exponentialKeeps(timesMs: readonly number[], nowMs: number): Set
     const age = endOfDayMs - timeMs;
     const isLastOf = (period: (ms: number) => number): boolean => period(timeMs) !== period(newerMs);
     const isLastOfCalendarWeek = isLastOf((ms) => calendar.numberOf(ms, 'week'));
-    // Ages are counted back from midnight at the end of today. A snapshot whose age is exactly one day is on the boundary between two days.
+    // Ages are counted back from midnight at the end of today, so an age of up to one day means that the snapshot was taken today.
     if (age <= DAY_MS) {
       if (hourOf(timeMs) === hourOf(nowMs) || isLastOf(hourOf)) kept.add(index);
     } else if (age <= DAILY_DAYS * DAY_MS) {

@@ -43,8 +43,8 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 // repository/proofs/proof-doubts.ts decides which backups are not trusted.
 //
 // In the code, the record of a test restore or consistency check is a `proof`, and its verdict is `open` if nothing could be compared. A
-// `witness` is a hash that a member reported for one revision, which the maintainer records after compactions. It is `unusable` for a chain
-// to which it does not apply.
+// `witness` is a hash that a member reported for one revision, which the maintainer records after compactions. A hash that cannot be
+// compared with a chain gets the outcome `unusable`.
 //
 // Guarantees:
 // - A problem with one object is reported as a finding, not thrown as an error, so it never hides later problems.
@@ -67,7 +67,10 @@ export interface VerifyOptions {
   clusterHashes?: readonly ExpectedHash[];
   /** The number of recorded hashes to compare with each chain; default: 3. */
   witnessesMax?: number | undefined;
-  /** For the depth `prove`, runs a boot test on the last state in the scope. Without it, only the size of that restore is checked. */
+  /**
+   * For the depth `prove`, runs a boot test on the last state in the scope. Without this option, only the size of the restored database is
+   * checked.
+   */
   rehearse?: Rehearsal | undefined;
   /** The quota with which the restored database is compared, instead of the recorded quota. */
   quotaBackendBytes?: number | undefined;
@@ -75,21 +78,21 @@ export interface VerifyOptions {
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
   onFinding?: ((finding: Finding) => void) | undefined;
-  /** Stores the result of each test restore when it is complete. Without it, only damage to the newest chain is recorded. */
+  /** Stores the result of each test restore when it is complete. Without this callback, only damage to the newest chain is recorded. */
   onProof?: ((record: ProofRecord) => Promise<void>) | undefined;
 }
 
 const WITNESSES_DEFAULT = 3;
 /** Number of large deltas read in parallel. */
 const DELTAS_PARALLEL = 4;
-/** Memory limit for each of them. */
+/** The memory limit for each delta that is read in parallel. */
 const DELTA_BYTES_MAX = 4 * 1024 * 1024;
 /** Deltas up to this size never need the spool, and many of them fit in memory at once. */
 const SMALL_BYTES_MAX = 64 * 1024;
 
 /**
- * Verifies a repository at the requested depth, with bounded memory. A problem in it is a finding, never an error: one bad object must not
- * hide the next.
+ * Verifies a repository at the requested depth, with bounded memory. A problem in the repository is returned as a finding and never thrown,
+ * so that one damaged object does not hide later problems.
  *
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE and STORE_NOT_FOUND about the scope; STORE_FAILED, DISK_FAILED, LIMIT_EXCEEDED,
  * CANCELLED.
@@ -294,8 +297,8 @@ class Verification {
       await this.#readFulls(target.fulls);
       await using unpacked = await this.#readFull(target.full);
       const copy = unpacked?.isCopy === true ? unpacked : undefined;
-      // An uncompressed, unencrypted local snapshot is copied only once: here, or in the boot test, which verifies its CRCs and times a
-      // real restore.
+      // Avoid copying an uncompressed, unencrypted local snapshot twice. If a boot test follows, the test restore here reads the snapshot
+      // in place. The boot test then makes the only copy, verifies its CRCs, and measures the time of a real restore.
       const isRehearsed =
         target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
       const chain = await proveChain({
@@ -396,8 +399,8 @@ const GONE_REMEDY =
   'The object was lost or deleted. Restores use other backups where possible. Find the cause, and take a full snapshot now.';
 
 /**
- * Returns the digests that each delta must match, by the key of the delta. They come from the full snapshots whose last revision the delta
- * contains. The digest in the delta's own footer is verified when the delta is read.
+ * Returns the revision digests that each delta must match, by the key of the delta. A full snapshot records a digest of its last revision,
+ * and every delta that contains that revision must match it. The digest in the delta's own footer is verified when the delta is read.
  */
 function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<string, DigestClaim[]> {
   const timelines = new Map<number, TimelineInventory>(inventory.timelines.map((found) => [found.timeline, found]));

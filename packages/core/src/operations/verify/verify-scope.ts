@@ -58,7 +58,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
         ...(timeline === undefined ? {} : { timeline }),
       });
       const found = timelineOf(inventory, plan.timeline);
-      // If a restore would truncate the full snapshot, the whole snapshot is tested, which includes its rows up to the revision.
+      // If the revision is older than the full snapshot, test the whole snapshot. That includes all of its rows up to the requested
+      // revision.
       const target = targetOf(found, plan.full, Math.max(revision, plan.full.revision));
       const deltas = withOverlaps(found, plan.deltas, { from: plan.full.revision, to: revision });
       return { fulls: [plan.full], deltas, targets: [target], timeline: plan.timeline };
@@ -67,9 +68,10 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
 }
 
 /**
- * Selects one chain from every full snapshot to the next, and one from the last snapshot to the end of its deltas. A chain that starts at a
- * snapshot from the cluster extends to the next snapshot from the cluster, because snapshots that were derived from these same deltas
- * cannot verify them. A chain that starts at a derived snapshot extends to the next snapshot of any kind.
+ * Selects the chains to test for a whole repository: one from each full snapshot to the next, and one from the last snapshot to the end of
+ * its deltas. A snapshot is either taken from the cluster, or derived (built from other backups). A chain that starts at a snapshot from
+ * the cluster extends to the next snapshot from the cluster, because a snapshot that was derived from the chain's own deltas cannot verify
+ * them. A chain that starts at a derived snapshot extends to the next snapshot of either kind.
  */
 function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
   const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
@@ -91,8 +93,8 @@ function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
 
 /**
  * Selects the chain that a restore of the newest state uses, and the chain before it. The earlier chain is compared with the newest
- * snapshot from the cluster, so that this snapshot and the deltas before it confirm each other. If the newest snapshot is a derived one,
- * the newest snapshot from the cluster is tested too.
+ * snapshot from the cluster, so that this snapshot and the deltas before it confirm each other. If the newest snapshot was built from other
+ * backups, the newest snapshot from the cluster is tested too.
  */
 function newestOf(inventory: Inventory): Scoped {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
@@ -126,7 +128,7 @@ function chainOf(timeline: TimelineInventory, full: FullEntry): Scoped {
   return { fulls: [full], deltas, targets: [targetOf(timeline, full, to)], timeline: timeline.timeline };
 }
 
-/** Adds the deltas that a restore would compare before it reads the chosen ones. */
+/** Adds the deltas that overlap the chosen ones. A restore reads them too, to check that the shared revisions are equal. */
 function withOverlaps({ deltas }: TimelineInventory, chosen: DeltaEntry[], span: RevisionSpan): DeltaEntry[] {
   return chosen.length === 0 ? [] : [...new Set([...chosen, ...findOverlaps(deltas, span).flat()])];
 }
@@ -138,7 +140,8 @@ function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): Cha
   const inside = timeline.fulls.filter(
     (other) => isOfCluster(other) && other.revision > full.revision && other.revision <= to,
   );
-  // Keep the first and the last snapshot. The last one verifies the most, because it is compared with the whole chain before it.
+  // If there are too many later snapshots, compare only the first and the last. The last one verifies the most, because it is compared with
+  // the whole chain before it.
   const fulls = inside.length <= FULLS_MAX ? inside : [inside[0]!, inside.at(-1)!];
   return { timeline, full, to, fulls };
 }

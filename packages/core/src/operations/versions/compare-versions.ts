@@ -8,7 +8,10 @@ import { decodeWriter } from '../../repository/writers/writer-record.ts';
 import type { StoreVersions } from '../../storage/common/object-store.ts';
 import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 
-/** The number of bytes that cover the first recipient stanza of an age header. Its ephemeral key differs with each encryption. */
+/**
+ * The number of bytes to read to get the first recipient stanza of an age header. That stanza contains an ephemeral key, which differs with
+ * each encryption.
+ */
 const HEAD_BYTES = 128;
 const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
 /** The maximum time between two uploads of the same delta, as happens when two services merge or upload it concurrently. */
@@ -20,7 +23,7 @@ const RECORD_VERSIONS_READ_MAX = 50;
 type Signal = AbortSignal | undefined;
 
 /**
- * Returns whether a later version in a versioned bucket is a harmless second upload of the same object, as after a retry or a copy. Equal
+ * Returns whether the later of two object versions is only a second upload of the same content, as happens after a retry or a copy. Equal
  * content tags (such as ETags) are sufficient. With KMS encryption or different part sizes, equal bytes get different tags, so the bytes
  * are compared then. Two age encryptions always differ, so encrypted deltas count as equal if they have the same size and were uploaded at
  * about the same time.
@@ -57,7 +60,10 @@ const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown
   mark: decodeMark,
 };
 
-/** Returns the version that corrupted a record: the first of the undecodable versions at the end of `contents`, if there are any. */
+/**
+ * Finds the object version that corrupted a record. If the newest versions in `contents` cannot be decoded, this returns the oldest of
+ * those versions.
+ */
 export async function firstUnreadableRecord(
   versions: StoreVersions,
   { key, kind, contents }: { key: string; kind: ParsedKey['kind']; contents: readonly ObjectVersion[] },

@@ -8,9 +8,9 @@ const DAY_MS = 86_400_000;
 type DefaultLock = Pick<NonNullable<BucketFacts['objectLock']>, 'defaultDays' | 'defaultMode'>;
 
 /**
- * Infers a bucket's default object lock period from the lock on a recent object, for stores that do not expose the setting. Backups are
- * unsuitable, because their locks get extended. It uses a small record from the last day, or else writes a temporary hold record as a
- * probe.
+ * Infers a bucket's default object lock period from the lock on a recent object, for stores that do not expose the setting. The function
+ * reads the lock of a small metadata record from the last day, or else writes a temporary record and reads its lock. Backups cannot be used
+ * for this, because their locks get extended.
  * @returns undefined when new objects show no lock, or none can be written.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
@@ -34,7 +34,8 @@ async function lockSinceUpload(
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
   });
   if (lock?.retainUntilMs === undefined) return undefined;
-  // The record may have been renewed since it was listed, and its times have a resolution of one second.
+  // The computed lock period is only approximate. The record may have been rewritten since it was listed, and its times have a resolution
+  // of one second.
   const days = (lock.retainUntilMs - modifiedAtMs) / DAY_MS;
   return { defaultDays: Math.round(days) || days, ...(lock.mode === undefined ? {} : { defaultMode: lock.mode }) };
 }

@@ -29,23 +29,26 @@ export interface LockPlan {
   changes: LockChange[];
   /** The number of needed objects that are already locked for long enough. */
   sufficient: number;
-  /** Set when the bucket's default period is unknown, so that the plan leaves out the newest state and the pins. */
+  /**
+   * The error to report if the bucket's default lock period is unknown. The plan then does not extend the locks for the newest state and
+   * the pins.
+   */
   incomplete?: EtcdOpsError;
 }
 
 export interface LockPlanOptions {
   nowMs: number;
   /**
-   * Locks exactly this point in time until `untilMs`. Without it, every restorable point gets the default protection that `planLocks`
-   * describes.
+   * Locks exactly this point in time until `untilMs`. Without this option, every restorable point in time gets the default protection that
+   * `planLocks` describes.
    */
   point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
-  /** The lock mode for objects that have no lock yet. Default: that of the bucket, else that of the other objects. */
+  /** The lock mode for objects that have no lock yet. The default is the bucket's default mode, or else the mode of the other objects. */
   mode?: LockExtension['mode'] | undefined;
   signal?: AbortSignal | undefined;
 }
 
-/** For each object, the time until which it must be locked, and the time to set if its lock expires earlier. */
+/** Maps each object to two times. Its lock must last until `neededMs`. If the lock expires earlier, it is extended to `setMs`. */
 type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
 
 /**
@@ -53,7 +56,8 @@ type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
  * the deltas that need it. Without `point`, two rules apply:
  *
  * - All objects that a revision needs stay locked as long as the newest of them.
- * - The newest state and each pin stay locked for the bucket's default period from now, because an idle cluster uploads nothing.
+ * - The newest state and each pin stay locked for the bucket's default period from now, because an idle cluster uploads no new backups that
+ *   would get a fresh lock.
  *
  * The locks are rounded up to the next midnight (UTC), so that each object is updated once a day, not with every delta.
  * @throws EtcdOpsError STORE_REFUSED if the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.

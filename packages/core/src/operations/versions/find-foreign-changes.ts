@@ -13,7 +13,7 @@ import { firstUnreadableRecord, isSameObject } from './compare-versions.ts';
 import { readOwnDeletions, type OwnDeletions } from './own-deletions.ts';
 import { newestStateBefore, type PastState, type ObjectHistory } from './past-states.ts';
 
-/** A deletion or replacement that etcd-ops did not make, and that was not undone. */
+/** A deletion or overwrite of an object that something other than etcd-ops made, and that has not been undone since. */
 export interface ForeignChange {
   key: string;
   kind: 'deleted' | 'replaced';
@@ -35,7 +35,7 @@ export interface ForeignChanges {
 export interface ForeignChangeOptions {
   cluster: string;
   nowMs: number;
-  /** Changes before this time are known and accepted. */
+  /** Changes before this time are ignored, because an operator has already accepted them. */
   sinceMs?: number | undefined;
   /** The bucket's settings, which show when its lifecycle rules delete old versions. */
   bucket?: BucketFacts | undefined;
@@ -43,8 +43,8 @@ export interface ForeignChangeOptions {
 }
 
 /**
- * The kinds of objects that only garbage collection deletes, after marking them. For pins, verification results and other records, it is
- * unknown who deleted them.
+ * The kinds of objects that only garbage collection deletes, after marking them. Pins, verification results and other records are deleted
+ * without a mark, so there is no way to find out who deleted them.
  */
 const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'cluster',
@@ -57,7 +57,7 @@ const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
 ]);
 /** The kinds of records that etcd-ops overwrites regularly. All other objects are written only once. */
 const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
-/** Replacing one of these by `ENDED_RECORD` is the same as deleting it. */
+/** The kinds of records that can be ended by overwriting them with `ENDED_RECORD`. Such an overwrite counts as a deletion. */
 const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark']);
 const READS_PARALLEL = 16;
 
@@ -153,7 +153,8 @@ function deletionTimes(versions: readonly ObjectVersion[]): number[] {
 async function findOverwriteTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   let contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (parsed.kind === 'full') {
-    // A snapshot may be uploaded repeatedly until its manifest is written. The manifest describes the last attempt.
+    // Earlier versions of a snapshot do not count as overwritten, because its upload may be retried until the manifest is written. The
+    // manifest describes the last attempt.
     const committedMs = evidence.histories.get(manifestKey(key))?.versions[0]!.createdAtMs ?? Infinity;
     const committed = contents.findLast(({ createdAtMs }) => createdAtMs < committedMs);
     const isTied = contents.some(({ createdAtMs }) => createdAtMs === committedMs);

@@ -10,11 +10,14 @@ import { currentVersion, versionAt, type KeyHistory } from '../../storage/common
 import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
 
-/** Maximum pages to list: one each for deltas, full snapshots and newer timelines, and one for a start that was too early. */
+/**
+ * The maximum number of pages to list. Deltas, full snapshots and newer timelines take one page each, and one more is allowed in case the
+ * listing starts too early.
+ */
 const PAGES_MAX = 4;
 /** The time limit for the listing. If a server keeps failing only this request, the retries must not delay the restore. */
 const LISTING_MS_MAX = 30_000;
-/** Sorts after every character of a key. */
+/** A character that sorts after every character that occurs in object keys. */
 const LAST = '~';
 
 interface HistoryPosition {
@@ -43,7 +46,8 @@ interface Search extends HiddenNewerOptions {
 /**
  * Checks a versioned bucket for deleted backups that are newer than the state that `plan` restores. Deleting the newest backups leaves no
  * gap, so an ordinary listing cannot show it. Merges and garbage collection delete only older objects, so checking an intact bucket takes
- * one listing of the versions after that state. All versions are read only if a deletion is found, to determine whether etcd-ops made it.
+ * one listing of the versions after that state. All versions are read only if a deletion is found, to determine whether etcd-ops deleted
+ * the objects itself.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function findHiddenNewer(
@@ -76,8 +80,8 @@ export async function findHiddenNewer(
 }
 
 /**
- * Handles a failure to list versions. Access policies that were written for earlier releases do not permit that request, and some servers
- * do not support it.
+ * Returns the result of the check if object versions cannot be listed. That can be normal: access policies that were written for earlier
+ * releases do not permit the request, and some servers do not support it.
  */
 async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal: AbortSignal): Promise<HiddenNewer> {
   if (signal.aborted) return { kind: 'unknown', code: 'STORE_BUSY' };
@@ -87,7 +91,8 @@ async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal
 }
 
 /**
- * Returns the first deleted backups that are newer than the plan. If a page ends among irrelevant keys, the listing skips the rest of them.
+ * Returns the first deleted backups that are newer than the planned revision. If a page of the listing ends among irrelevant keys, the next
+ * page starts at the next range of relevant keys.
  */
 async function listDeleted(versions: StoreVersions, search: Search, signal: AbortSignal): Promise<string[]> {
   const { inventory, plan, only } = search;
@@ -98,7 +103,8 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
     ...['delta', 'full'].map((kind) => ({ from: above(kind, plan.revision), to: `${folder}${kind}/${LAST}` })),
     { from: folder + LAST, to: prefix + LAST },
   ];
-  // Names begin with the first revision, and a delta that began before the newest full snapshot may end beyond it.
+  // Start the listing after the last existing delta, even if the planned revision is higher. A delta's name begins with its first revision,
+  // and a deleted delta may begin before the newest full snapshot but end after it.
   const { deltas } = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)!;
   const reached = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
   const isDeleted = deletionTest(search);
@@ -111,12 +117,15 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
     const { from } = stretches.find(({ to }) => to > last) ?? { from: last };
     after = from > last ? from : last;
   }
-  throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `The listing of the newest object versions has more than ${PAGES_MAX} pages` });
+  throw new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: `The listing of the newest object versions has more than ${PAGES_MAX} pages`,
+  });
 }
 
 /**
- * Returns a test for deleted backups that ignores those of an earlier cluster. A folder that was emptied and reused still has old versions
- * with higher revisions, but they are older by both clocks.
+ * Returns a function that tests whether an object is a deleted backup of the current cluster. A folder that was emptied and reused still
+ * has old object versions from an earlier cluster, possibly with higher revisions. They are ignored, because both the time in their names
+ * and their upload time show that they are older.
  */
 function deletionTest(search: Search): (history: KeyHistory) => boolean {
   const { store, plan } = search;
@@ -131,8 +140,8 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
 }
 
 /**
- * Returns the position of a backup if it is newer than the plan. A full snapshot is counted by its manifest, because without one it was
- * never finished.
+ * Returns the timeline and revision of a backup if it is newer than the planned state. For a full snapshot, only the manifest counts,
+ * because a snapshot without a manifest was never completed.
  */
 function placeBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
   const parsed = parseObjectKey(key);

@@ -20,7 +20,10 @@ export interface ChainPart {
   deltas: DeltaEntry[];
 }
 
-/** Splits a repository into the parts that restores use, oldest first. Deltas that a merged delta replaces belong to no part. */
+/**
+ * Splits a repository into `ChainPart`s, oldest first. Each is a full snapshot with the deltas that a restore would apply to it. Small
+ * deltas that were merged into a larger delta belong to no part.
+ */
 export function chainParts({ timelines }: Inventory): ChainPart[] {
   return timelines.flatMap((timeline) =>
     chains(timeline).map(({ full, from, to: end }, at): ChainPart => {
@@ -30,7 +33,10 @@ export function chainParts({ timelines }: Inventory): ChainPart[] {
   );
 }
 
-/** Returns the keys of a part's objects: those that all of its revisions need, and those for its later revisions. */
+/**
+ * Returns the keys of the objects in a `ChainPart`. These are the objects that every revision of the part needs, and the deltas that only
+ * its later revisions need.
+ */
 export function keysOfPart({ full, deltas }: Pick<ChainPart, 'full' | 'deltas'>): string[] {
   return [full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)];
 }
@@ -55,7 +61,10 @@ export interface ProtectedRange {
   to: number;
   /** The earliest lock expiry among the objects that these revisions need. It is absent if one of the objects can be deleted now. */
   untilMs?: number;
-  /** The lock expiry of the newest of those objects, if it is later. Extending the other locks would protect the revisions until then. */
+  /**
+   * The lock expiry of the newest object that these revisions need, if that is later than `untilMs`. Extending the other objects' locks
+   * would protect the revisions until this time.
+   */
   couldBeMs?: number;
 }
 
@@ -98,7 +107,8 @@ export async function readProtection(
       .toReversed()
       .filter((part, at) => (count += part.deltas.length + 2) <= LOCKS_READ_MAX || at === 0);
     const locks = await readObjectLocks(store, read.flatMap(keysOfPart), signal);
-    // S3 leaves the lock out of its answer, without an error, when the permission to read it is missing.
+    // If no object has a visible lock despite a default lock period, the result is unknown. S3 omits the lock from its response, without an
+    // error, if the permission to read it is missing.
     if (objectLock?.defaultDays !== undefined && [...locks.values()].every((lock) => lock === undefined)) {
       return {
         kind: 'unknown',
@@ -134,9 +144,9 @@ export interface LockEnds {
 }
 
 /**
- * Returns the time until which a delta's revisions should be protected, which is normally the end of its own lock. A merged delta may reach
- * into the next part, and have its lock extended for that part. Only its original lock counts then. Otherwise each chain would keep the
- * previous one locked, and no lock would ever expire.
+ * Returns the time until which a delta's revisions should be protected, which is normally the end of the delta's own lock. A merged delta
+ * may extend past the next full snapshot, and its lock may have been extended for that later chain. In that case, only the delta's original
+ * lock period counts. Otherwise each chain would keep the previous chain locked, and no lock would ever expire.
  */
 export function meantUntilMs({ to }: ChainPart, { key, last, modifiedAtMs }: DeltaEntry, ends: LockEnds): number {
   if (last <= to) return ends.of(key);
@@ -152,7 +162,8 @@ interface Stretch {
 }
 
 /**
- * Computes the protected ranges, without side effects. A revision that several parts can restore gets the longest protection among them.
+ * Computes the protected ranges, without side effects. A revision that can be restored from several chains gets the longest protection
+ * among them.
  */
 function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): ProtectedRange[] {
   const byTimeline = [...Map.groupBy(parts, ({ timeline }) => timeline)];

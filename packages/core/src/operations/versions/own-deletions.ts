@@ -18,7 +18,7 @@ export interface OwnDeletions {
 }
 
 interface Mark {
-  /** The period in which this version of the mark explains a deletion, by the store's clock. */
+  /** The start of the period in which a deletion is attributed to this version of a mark record, by the store's clock. */
   fromMs: number;
   untilMs: number;
 }
@@ -26,8 +26,8 @@ interface Mark {
 type History = KeyHistory & { parsed: ParsedKey };
 
 /**
- * Finds out which deletions in a versioned bucket were made by garbage collection. It lists each object in a mark record before deleting
- * it, and deletes the mark afterwards. The mark remains readable as an old version.
+ * Finds out which deletions in a versioned bucket were made by garbage collection. Garbage collection lists each object in a mark record
+ * before deleting it, and deletes the mark afterwards. The mark remains readable as an old version.
  */
 export async function readOwnDeletions(
   versions: StoreVersions,
@@ -53,8 +53,8 @@ export async function readOwnDeletions(
 }
 
 /**
- * Returns the time before which deletions cannot be attributed. A lifecycle rule deletes the old versions of a mark and of its objects on
- * the same day, in any order.
+ * Returns the time before which it is unknown who made a deletion. The mark records for older deletions may have expired: a lifecycle rule
+ * deletes the old versions of a mark and of the marked objects on the same day, in any order.
  */
 function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefined; nowMs: number }): number {
   const days = (bucket?.lifecycle ?? []).flatMap(({ expireVersionsAfterDays }) => expireVersionsAfterDays ?? []);
@@ -62,8 +62,8 @@ function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefin
 }
 
 /**
- * How long a deleted mark still explains deletions. With two concurrent runs of garbage collection, one may delete a mark while the other
- * is still deleting its objects.
+ * How long after a mark record was deleted the deletion of its objects is still attributed to garbage collection. With two concurrent runs,
+ * one may delete the mark while the other is still deleting the marked objects.
  */
 const MARK_LINGERS_MS = 3_600_000;
 

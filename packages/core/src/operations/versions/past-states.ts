@@ -2,7 +2,10 @@ import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { manifestKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 
-/** A past time of a versioned bucket, and the newest revision that was restorable then, judged by object names. */
+/**
+ * A past state of a versioned bucket. It has a time, and the newest revision that was restorable at that time according to the object
+ * names.
+ */
 export interface PastState {
   /** The value to pass to `--store-as-of`. */
   asOfMs: number;
@@ -21,8 +24,8 @@ const MOMENTS_MAX = 64;
 
 /**
  * Chooses the past times at which to read a bucket whose backups were deleted or overwritten. `whole` is just before the first change.
- * `newest` is just before a later change, if that gives a newer revision. For example, if a script deleted one old delta last week, the
- * backups since then must still be usable.
+ * `newest` is just before a later change, if a newer revision can be restored from that state. For example, if a script deleted one old
+ * delta last week, the backups since then must still be usable.
  * @param changeTimes The times of the changes in ascending order. There must be at least one.
  */
 export function newestStateBefore(
@@ -31,7 +34,7 @@ export function newestStateBefore(
 ): { whole: PastState; newest?: PastState } {
   const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
   const written = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
-  // A later time can be better than the previous one only if a backup was uploaded in between.
+  // A later time is worth checking only if a backup was uploaded since the previous candidate time.
   let next = 0;
   const promising = changeTimes.filter((timeMs) => {
     const before = next;
@@ -60,7 +63,8 @@ function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastSta
   const fulls = there.flatMap(({ key, parsed }) =>
     parsed.kind === 'full' && keys.has(manifestKey(key)) ? [parsed] : [],
   );
-  // Keys sort by timeline and revision, and a chain from an older full snapshot reaches no further than one from the newest.
+  // Only the newest full snapshot matters, because no chain from an older snapshot reaches a higher revision. It is the last one, because
+  // keys sort by timeline and revision.
   const full = fulls.at(-1);
   if (full === undefined) return { asOfMs };
   const { timeline } = full;
