@@ -80,7 +80,7 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: { en: `${what}: NATS cannot write to its disk: ${text}`, zh: `NATS 无法写入其磁盘：${text}` },
       remedy: {
-        en: 'Free up space on that disk, and then restart nats-server. A daemon restarts its own nats-server automatically.',
+        en: 'Free up space on the disk of the NATS server, and then restart nats-server. A daemon restarts its own nats-server automatically.',
         zh: '请释放该磁盘的空间，然后重启 nats-server。守护进程会自动重启它自带的 nats-server。',
       },
       cause: error,
@@ -90,7 +90,7 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     const remedy =
       code === API_ERROR.noPeers
         ? {
-            en: 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, restart the one that `nats server report jetstream` does not list.',
+            en: 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, restart the node that `nats server report jetstream` does not list.',
             zh: 'NATS 集群中已连接的节点少于该 stream 的副本数。若所有节点都在运行，请重启 `nats server report jetstream` 未列出的那个节点。',
           }
         : undefined;

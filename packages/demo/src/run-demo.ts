@@ -300,7 +300,7 @@ function printExamples(stage: Stage, daemon: Daemon, narrator: Narrator): void {
   const etcdctl = findBinary('etcdctl', stage.etcdVersion);
   const repository = `--bucket ${shellWord(stage.backups)} --cluster-name ${DEMO_CLUSTER}`;
   narrator.chapter({
-    en: 'The demo keeps running until you press Ctrl-C, which also deletes its files. Try these commands in another terminal:',
+    en: 'The demo keeps running until you press Ctrl-C. Stopping the demo also deletes its files. Try these commands in another terminal:',
     zh: '一切保持运行，按 Ctrl-C 停止并清理。可在另一个终端中尝试：',
   });
   if (etcdctl !== undefined) {

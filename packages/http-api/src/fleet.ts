@@ -75,17 +75,17 @@ const clusterProblemSchema = healthProblemSchema.extend({
   group: z
     .object({
       key: z.string(),
-      isOneCause: z.boolean().describe('False: the problems are alike, but may have separate causes'),
-      store: z.string().exactOptional().describe('The store that is the cause'),
+      isOneCause: z.boolean().describe('Whether the problems have a single cause. If false, they are similar but may have separate causes'),
+      store: z.string().exactOptional().describe('The store that causes the problems'),
     })
     .exactOptional()
-    .describe('Problems with the same key can be shown as one, also across clusters'),
-  deletion: openDeletionSchema.omit({ others: true }).exactOptional().describe('The alarm of the problem `deletion`'),
+    .describe('Problems with the same key can be shown as a single problem, even if they belong to different clusters'),
+  deletion: openDeletionSchema.omit({ others: true }).exactOptional().describe('The deletion alarm, if the problem has the id `deletion`'),
   unpin: z
     .object({ pin: z.string(), command: z.array(z.string()) })
     .exactOptional()
-    .describe('The pin whose release acknowledges the deletion, and the command that releases it'),
-  hasVolumes: z.literal(true).exactOptional().describe('The advice is about disks that the deletion may put at risk'),
+    .describe('The pin on the state before the deletion, and the command that releases the pin. Releasing the pin acknowledges the deletion'),
+  hasVolumes: z.literal(true).exactOptional().describe('Set if the advice is about PersistentVolumes that the deletion may put at risk'),
 });
 export type ClusterProblem = z.infer<typeof clusterProblemSchema>;
 
@@ -117,12 +117,12 @@ export const fleetClusterSchema = z.object({
   counts: z
     .tuple([z.number(), z.number()])
     .exactOptional()
-    .describe('The members, keys or bytes that the state refers to, and their total'),
+    .describe('The number of members, keys or bytes that the state of the cluster refers to, and the total number'),
   failure: describedFailureSchema.exactOptional(),
   deletion: openDeletionSchema
     .exactOptional()
     .describe(
-      'The newest open deletion alarm, set only in the list of clusters. It makes `urgency` bad, regardless of the state',
+      'The newest open deletion alarm, set only in the list of clusters. While an alarm is open, `urgency` is `bad`, regardless of the state of the cluster',
     ),
   restorableTo: timeSchema
     .exactOptional()

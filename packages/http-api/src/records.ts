@@ -49,5 +49,5 @@ export const keptTextPathSchema = z.object({
   id: z
     .string()
     .regex(/^[\w-]{16,64}$/)
-    .describe('A random id, chosen by the page'),
+    .describe('A random id that the console page chooses for the search text'),
 });

@@ -22,7 +22,7 @@ export function limitsOfPod(
     volumes.push({
       bytes: Math.max(ephemeralStorageLimit - LOG_BYTES, ephemeralStorageLimit / 2),
       advice: {
-        en: `${en} If that value is not set, the limit comes from a LimitRange or from the node.`,
+        en: `${en} If that chart value is not set, the limit comes from a LimitRange or from the node.`,
         zh: `${zh}若未设置该值，则上限来自 LimitRange 或节点。`,
       },
     });

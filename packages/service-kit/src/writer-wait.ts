@@ -8,7 +8,7 @@ export class WriterWait extends EtcdOpsError {
   constructor() {
     super('STORE_BUSY', {
       message: {
-        en: 'The store is reachable again, but uploads are paused until it is certain that no other daemon is writing to it',
+        en: 'The store is reachable again, but uploads are paused until it is certain that no other daemon is writing to the store',
         zh: '存储已恢复；上传将等到确认没有其他守护进程写入后再继续',
       },
       remedy: {

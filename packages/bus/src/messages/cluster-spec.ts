@@ -159,7 +159,7 @@ const mergingSchema = z.strictObject({
     .max(8)
     .refine(
       (windows) => windows.every((window, index) => index === 0 || isWholeMultiple(window, windows[index - 1]!)),
-      rule({ en: 'each must be a whole multiple of the one before it', zh: '每一项都必须是前一项的整数倍' }),
+      rule({ en: 'each window must be a whole multiple of the one before it', zh: '每一项都必须是前一项的整数倍' }),
     )
     .default([300_000, 3_600_000, 86_400_000]),
   /** Time after the end of a window before its deltas are merged. */

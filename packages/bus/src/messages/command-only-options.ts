@@ -12,7 +12,7 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('a request cannot make a restorer read files on its host', 'fromFile fromVersion memberConfig'),
   ...because('NATS stores requests, so give bcrypt hashes in "passwordHashes":{"root":"$2b$..."}', 'keepPassword'),
   ...because('a request cannot choose who owns files on the host of a restorer', 'owner'),
-  ...because('the certificates and keys of a host are restored on that host', 'filesTo filesHost filesOverwrite'),
+  ...because('the certificates and keys of a host must be restored by running the command on that host', 'filesTo filesHost filesOverwrite'),
   ...because('a request cannot make a restorer replace the data of an etcd', 'replace'),
   ...because('a restorer does not write the checkpoint of a mirror', 'forMirror'),
   ...because('a restorer uses its own decryption keys and temporary directory', 'identityFile identityCommand tempDir'),
@@ -23,13 +23,13 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
       'storeSse storeSseKmsKeyId',
   ),
   ...because(
-    'it selects how to connect to the fleet, and a request is already connected',
+    'the option selects how the command connects to NATS, and a request already arrives through NATS',
     'stateDir nats natsTokenFile natsUser natsPasswordFile natsNkey natsCreds natsCacert natsCert natsKey ' +
       'natsOpsUser natsOpsPasswordFile natsOpsNkey natsOpsCreds',
   ),
   ...because('replies are JSON, and etcdops.job shows the progress', 'output progress'),
   ...because(
-    'the command ignores it, and accepts it only for scripts of other tools',
+    'the command ignores the option, and accepts it only so that scripts written for other tools keep working',
     'maxTxnOps maxCallSendMessageSize maxRequestBytes etcdConnectionTimeout etcdSnapshotTimeout etcdDefragTimeout ' +
       'maxParallelChunkUploads minChunkSize serviceEndpoints',
   ),

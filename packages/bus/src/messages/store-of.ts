@@ -10,7 +10,7 @@ export function storeOf(
   { name, store, destinations = [] }: ClusterSpec,
   destination: string | undefined,
   remedy = {
-    en: 'Use one of these destinations, or omit the destination to use the primary store.',
+    en: 'Use one of the copy destinations of the cluster, or omit the destination to use the primary store.',
     zh: '请指定其中之一；不指定则使用主存储。',
   },
 ): ClusterSpec['store'] {

@@ -64,7 +64,7 @@ export async function followJob(
 
 function failureOf({ kind, cluster, failure, waitingFor }: JobAnswer, outcome = 'failed'): EtcdOpsError {
   const code = failure !== undefined && Object.hasOwn(ERROR_CODES, failure.code) ? failure.code : 'BUS_FAILED';
-  const reason = failure?.message ?? waitingFor?.message ?? 'the services have no record of it any more';
+  const reason = failure?.message ?? waitingFor?.message ?? 'the services have no record of the job any more';
   return EtcdOpsError.relayed(code as ErrorCode, {
     message: `The ${kind} of ${cluster} ${outcome}: ${reason}`,
     facts: failure?.facts ?? {},

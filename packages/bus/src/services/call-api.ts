@@ -92,7 +92,7 @@ function notServed(subject: string, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No service answers requests to ${subject}`, zh: `没有服务应答发往 ${subject} 的请求` },
     remedy: {
-      en: 'Start the restorer service, which answers these requests, or run `etcd-ops up`.',
+      en: 'Start the restorer service, which answers requests to this NATS subject, or run `etcd-ops up`.',
       zh: '请启动应答这些请求的 restorer 服务，或运行 `etcd-ops up`。',
     },
     cause,

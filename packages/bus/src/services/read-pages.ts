@@ -56,7 +56,7 @@ async function askAgain<Page>(bus: Bus, endpoint: string, answer: z.ZodType<Page
 function readerGone(cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
-      en: 'The restorer that was reading the backups has stopped responding',
+      en: 'The restorer service that was reading the backups has stopped responding',
       zh: '正在读取备份的 restorer 不再响应',
     },
     remedy: {

@@ -172,7 +172,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     go();
     const outcomes = await Promise.all(asked);
     expect(outcomes.filter((outcome) => outcome === 'answered')).toHaveLength(2);
-    expect(outcomes.filter((outcome) => outcome.includes('More than 2 requests'))).toHaveLength(3);
+    expect(outcomes.filter((outcome) => outcome.includes('more than 2 requests'))).toHaveLength(3);
     expect(await ask({ do: 'answer' })).toEqual({ id: 'r1' });
     expect(await codeOf({}, 'nothing')).toBe('BUS_UNREACHABLE: No service answers requests to etcdops.nothing');
   });

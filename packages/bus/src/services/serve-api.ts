@@ -247,7 +247,7 @@ function parseBody(message: ServiceMsg): unknown {
 
 function tooMany(concurrentMax: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
-    message: `More than ${concurrentMax} requests at the same time`,
+    message: `The request was refused, because the service cannot handle more than ${concurrentMax} requests at the same time`,
     remedy: { en: 'Try again shortly.', zh: '请稍后再试。' },
   });
 }

@@ -143,7 +143,7 @@ describe('a value', () => {
     { line: ['--time', '11-12-2026 06:00Z'], says: '11-12 is ambiguous' },
     { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time of day must be between' },
     { line: ['--target', '2.3'], says: 'The value must be one of 3.4, 3.5, 3.6' },
-    { line: ['--data-dir', ''], says: 'It must not be empty.' },
+    { line: ['--data-dir', ''], says: 'The path must not be empty.' },
     { line: ['--data-dir'], says: '--data-dir needs a value | Use --data-dir <path>' },
     { line: ['--data-dir', '--plan'], says: '--data-dir needs a value' },
     {

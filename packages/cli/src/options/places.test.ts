@@ -65,7 +65,7 @@ test.each([
   ['az://', undefined, /write az:\/\/bucket/],
   ['swift://b', undefined, /swift:\/\/ is not a supported store/],
   ['minio:b', undefined, /is S3-compatible: write s3:/],
-  ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a store/],
+  ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a storage server/],
 ] as const)('%s with the provider %s is refused', (text, provider, reason) => {
   expect(() => parsePlace(text, provider)).toThrow(ValueError);
   expect(() => parsePlace(text, provider)).toThrow(reason);
@@ -180,7 +180,7 @@ describe('a folder whose literal name an earlier version used', () => {
     mkdirSync(join(dir.path, '=22prod=22', 't00000001'), { recursive: true });
     const line = ['--bucket', dir.path, '--cluster-name', '"prod"'];
     expect(await remedyOf(snapshotCommand, line)).toContain(
-      `mv ${dir.path}/=22prod=22 ${dir.path}/prod. To read them: --cluster-name =22prod=22.`,
+      `mv ${dir.path}/=22prod=22 ${dir.path}/prod. To read these backups, use --cluster-name =22prod=22.`,
     );
     writeFileSync(join(dir.path, 'prod'), '');
     expect(await optionsOf(snapshotCommand, ['--bucket', dir.path, '--cluster-name', 'prod'])).toMatchObject({

@@ -20,10 +20,10 @@ clusters:
   - { name: three, endpoints: ['10.0.0.1:2379', '10.0.0.3:2379'], tls: { caFile: . } }
 `;
   expect(await warningsOf(dir.path, text)).toEqual([
-    `nats.nkeyFile: ${dir.file('away.nk')} cannot be read from here (ENOENT)`,
+    `nats.nkeyFile: ${dir.file('away.nk')} cannot be read from this host (ENOENT)`,
     // A warning about a default that several clusters use appears only once.
     `one: tls.caFile: ${dir.file('no.pem')}: it contains nothing in PEM format`,
-    `one: auth.passwordFile: ${dir.file('away')} cannot be read from here (ENOENT)`,
+    `one: auth.passwordFile: ${dir.file('away')} cannot be read from this host (ENOENT)`,
     `two: auth.passwordFile: ${dir.file('empty')} is empty`,
     'three: 10.0.0.1:2379 already belongs to the cluster one',
     `three: tls.caFile: ${dir.path} is a directory`,

@@ -161,7 +161,7 @@ function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'manage
 
 function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
-    message: `The cluster ${name} was changed in the meantime${revision === undefined ? '' : `: it is at revision ${revision}`}; nothing was written`,
+    message: `The cluster ${name} was changed in the meantime${revision === undefined ? '' : `: its configuration is at revision ${revision}`}; nothing was written`,
     facts: { cluster: name },
   });
 }
@@ -203,7 +203,7 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {
-      en: `${name} is defined in a file, or by the flags of its daemon. Make the same change there, or the next \`apply\` of the file or the next start of the daemon will overwrite this change`,
+      en: `${name} is defined in a file, or by the flags of its daemon. Make the same change in that file or those flags. Otherwise the next \`apply\` of the file or the next start of the daemon will overwrite this change`,
       zh: `${name} 来自配置文件或其守护进程的参数：请同时在那里修改，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
     },
   ];

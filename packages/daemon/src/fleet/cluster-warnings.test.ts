@@ -23,7 +23,7 @@ test('an unreachable etcd causes a warning, or a failure with --check', async ()
   // No server can listen on this port.
   const nowhere = spec('new', '127.0.0.1:1');
   expect(await etcdWarnings(nowhere, { check: false })).toMatchObject([
-    { en: expect.stringMatching(/cannot be backed up from here/) as string },
+    { en: expect.stringMatching(/cannot be backed up from this host/) as string },
   ]);
   await expect(etcdWarnings(nowhere, { check: true })).rejects.toMatchObject({ code: 'ETCD_UNREACHABLE' });
 });

@@ -35,7 +35,7 @@ export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolea
     if (check) throw waitsFor;
     return [
       {
-        en: `etcd cannot be backed up from here yet: ${describeError(waitsFor)}`,
+        en: `etcd cannot be backed up from this host yet: ${describeError(waitsFor)}`,
         zh: `暂时无法从本机备份 etcd：${describeError(waitsFor)}`,
       },
     ];
@@ -44,7 +44,7 @@ export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolea
     // Certificates and passwords may exist only on the hosts of the services.
     return [
       {
-        en: `etcd cannot be backed up from here: ${describeError(error)}`,
+        en: `etcd cannot be backed up from this host: ${describeError(error)}`,
         zh: `无法从本机备份 etcd：${describeError(error)}`,
       },
     ];

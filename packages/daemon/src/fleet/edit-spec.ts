@@ -76,7 +76,7 @@ function pathProblem(
     return {
       said: { en: 'this does not have the form path=value', zh: '不是 path=value 的形式' },
       remedy: {
-        en: 'Write it as --set snapshots.schedule="0 * * * *", or --unset snapshots.schedule.',
+        en: 'Write the change like --set snapshots.schedule="0 * * * *", or --unset snapshots.schedule.',
         zh: '请写成 --set snapshots.schedule="0 * * * *" 或 --unset snapshots.schedule。',
       },
     };

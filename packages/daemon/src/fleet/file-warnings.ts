@@ -160,7 +160,7 @@ async function read(where: string, path: string | undefined, warnings: Localized
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'it failed';
     warnings.push({
-      en: `${where}: ${path} cannot be read from here (${code})`,
+      en: `${where}: ${path} cannot be read from this host (${code})`,
       zh: `${where}：本机无法读取 ${path}（${code}）`,
     });
   }

@@ -45,7 +45,7 @@ export async function readReplicas(bus: Bus): Promise<number> {
       message: { en: 'This NATS server has no etcd-ops streams', zh: '该 NATS 服务器上没有 etcd-ops 的 stream' },
       cause: error,
       remedy: {
-        en: 'Create them with `etcd-ops apply`, or with `etcd-ops fleet rebuild` from the store.',
+        en: 'Create the streams with `etcd-ops apply`, or recreate the fleet from its backup store with `etcd-ops fleet rebuild`.',
         zh: '请用 `etcd-ops apply` 创建，或用 `etcd-ops fleet rebuild` 从存储重建。',
       },
     });

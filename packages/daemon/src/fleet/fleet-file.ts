@@ -92,7 +92,7 @@ function readerOf(text: string, place: Place): FleetReader {
       {
         line: 1,
         problem: { en: 'the file is too large', zh: '文件过大' },
-        remedy: { en: 'Split it into smaller files.', zh: '请拆分该文件。' },
+        remedy: { en: 'Split the file into smaller files.', zh: '请拆分该文件。' },
       },
     ]);
   }
@@ -103,7 +103,7 @@ function readerOf(text: string, place: Place): FleetReader {
       faults.map(({ line, code, problem }) =>
         code === 'MULTIPLE_DOCS'
           ? { line, ...SECOND_DOCUMENT }
-          : { line, problem, remedy: { en: 'Correct the YAML there.', zh: '请更正该处的 YAML。' } },
+          : { line, problem, remedy: { en: 'Correct the YAML in that line.', zh: '请更正该处的 YAML。' } },
       ),
     );
   }
@@ -323,10 +323,10 @@ function clustersAlone(value: unknown): FleetFile {
 function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   if (code === 'invalid_type') {
     if (message.endsWith('expected array, received string')) {
-      return { en: 'Write it as a list: [...].', zh: '请写成列表：[...]。' };
+      return { en: 'Write the value as a list: [...].', zh: '请写成列表：[...]。' };
     }
     if (/expected string, received (?:number|boolean)$/.test(message)) {
-      return { en: 'Write it in quotes.', zh: '请加上引号。' };
+      return { en: 'Write the value in quotes.', zh: '请加上引号。' };
     }
   }
   return CORRECT;

@@ -13,7 +13,7 @@ export function labelsOf(written: readonly string[] = []): Record<string, string
       throw new UsageError([
         {
           message: { en: `--label ${label} is not key=value`, zh: `--label ${label} 不是 key=value 的形式` },
-          remedy: { en: 'Write it as env=production.', zh: '请写成 env=production。' },
+          remedy: { en: 'Write the label as key=value, for example env=production.', zh: '请写成 env=production。' },
         },
       ]);
     }),

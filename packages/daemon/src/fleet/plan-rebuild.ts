@@ -81,7 +81,7 @@ function planStep(
   }
   if (!options.thisStore && !isSamePlace(spec.store, place)) {
     warnings.push({
-      en: `it is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; see --this-store`,
+      en: `the cluster is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; see --this-store`,
       zh: `它配置为备份到 ${describeStoreSpec(spec.store)}，而非找到其配置的存储；参见 --this-store`,
     });
   }

@@ -58,7 +58,7 @@ export async function readFleetSpec(bus: Bus, name: string): Promise<StoredSpec>
       nearest === undefined
         ? { en: 'List the clusters with `etcd-ops cluster list`.', zh: '请用 `etcd-ops cluster list` 列出所有集群。' }
         : {
-            en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`,
+            en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows all clusters.`,
             zh: `是否想写 --cluster-name ${nearest}？\`etcd-ops cluster list\` 可列出所有集群。`,
           },
   });

@@ -156,7 +156,7 @@ async function openSecrets({ dir, usersDir, secretsNamespace }: NatsConfigOption
       en: '--users-dir and --secrets-namespace specify two different locations for the secrets',
       zh: '--users-dir 和 --secrets-namespace 为密钥指定了两个位置',
     };
-    throw new UsageError([{ message, remedy: { en: 'Give one of them.', zh: '请只指定其中一个。' } }]);
+    throw new UsageError([{ message, remedy: { en: 'Give only one of the two flags.', zh: '请只指定其中一个。' } }]);
   }
   const { secretsInKubernetes } = await import('./kubernetes-secrets.ts');
   return secretsInKubernetes(secretsNamespace);
@@ -182,7 +182,7 @@ async function credentialOf(
     throw new UsageError([
       {
         message: { en: `user.nk in ${place} is not the seed of an nkey`, zh: `${place} 中的 user.nk 不是 nkey 种子` },
-        remedy: { en: `Remove it, or add --rotate ${owner}.`, zh: `请删除它，或加上 --rotate ${owner}。` },
+        remedy: { en: `Remove user.nk, or add --rotate ${owner}.`, zh: `请删除它，或加上 --rotate ${owner}。` },
       },
     ]);
   }

@@ -301,11 +301,11 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   if (isOne) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The daemon on this host backs up a different cluster under the name ${given.name}: the cluster at ${others}, not the cluster at ${own}`,
-      zh: `本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
+      en: `No snapshot was taken, because the daemon on this host backs up a different cluster under the name ${given.name}. The daemon uses the endpoints ${others}, but this command was given ${own}`,
+      zh: `未创建全量备份：本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
     },
     remedy: {
-      en: "To back up the cluster at these endpoints, give it its own repository with --cluster-name. To back up the daemon's cluster, omit --endpoints.",
+      en: "To back up the cluster at the endpoints of this command, give that cluster its own repository with --cluster-name. To back up the daemon's cluster, omit --endpoints.",
       zh: '要备份这些 endpoints 上的集群，请用 --cluster-name 指定单独的仓库；要备份另一个集群，请去掉 --endpoints。',
     },
   });

@@ -26,7 +26,7 @@ export async function sealControlPlaneFiles(
         zh: `${hostname()} 上没有启动 API server 的清单或 unit`,
       },
       remedy: {
-        en: 'Run this as root on a control-plane host, or turn --control-plane-files off.',
+        en: 'Run this command as root on a control-plane host, or turn --control-plane-files off.',
         zh: '请在控制平面主机上以 root 运行，或关闭 --control-plane-files。',
       },
     });

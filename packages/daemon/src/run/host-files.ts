@@ -97,7 +97,7 @@ export class HostFilesBackup {
           en: `--files-host ${host} has more than ${HOST_BYTES_MAX} bytes`,
           zh: `--files-host ${host} 超过了 ${HOST_BYTES_MAX} 字节`,
         },
-        remedy: { en: 'Give the name of the host.', zh: '请给出主机名。' },
+        remedy: { en: 'Give a shorter host name.', zh: '请给出主机名。' },
       });
     }
     const recipients = await ownRecipients(options, context);
@@ -244,11 +244,11 @@ async function ownRecipients(
           zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,
         }
       : {
-          en: `--files-recipients: --identity-file gives the services the private key of ${shared}...`,
+          en: `--files-recipients: ${shared}... cannot be used, because --identity-file gives the services its private key`,
           zh: `--files-recipients：--identity-file 把 ${shared}... 的密钥交给了各服务`,
         },
     remedy: {
-      en: 'Create a separate key for the files, and do not give it to the services: `age-keygen -o files-key.txt`.',
+      en: 'Create a separate key for the host files, and do not give the private key to the services: `age-keygen -o files-key.txt`.',
       zh: '请为文件单独生成密钥，且不要交给各服务：`age-keygen -o files-key.txt`。',
     },
   });

@@ -11,7 +11,7 @@ export function parseAddress(address: string): { host: string; port: number } {
     throw new EtcdOpsError('USAGE', {
       message: { en: `--http ${address} is not host:port`, zh: `--http ${address} 不是 host:port 的形式` },
       remedy: {
-        en: 'Write it as 127.0.0.1:9100; port 0 selects any free port.',
+        en: 'Write the address like 127.0.0.1:9100; port 0 selects any free port.',
         zh: '请写成 127.0.0.1:9100；端口 0 表示任一空闲端口。',
       },
     });

@@ -25,7 +25,7 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
   }
   throw new EtcdOpsError('BUS_UNREACHABLE', {
     message: `No daemon runs on the state directory ${stateDir}`,
-    cause: new Error("The daemon's private NATS server is not running there."),
+    cause: new Error("The daemon's private NATS server is not running in that directory."),
     facts: { path: stateDir },
     remedy: {
       en: 'Start `etcd-ops snapshot`, or name its state directory with --state-dir.',

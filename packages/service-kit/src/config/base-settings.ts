@@ -12,7 +12,7 @@ const SIGN_IN =
   'Credentials for NATS. Use one of these: a token file, a user name with a password file, a credentials file (`.creds`), or a file with an nkey seed.';
 const SIGN_IN_OPS = 'Credentials for the OPS account of NATS, in the same forms as for the main account.';
 const POD_LIMITS =
-  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these limits or the memory limit.";
+  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these disk limits or the memory limit of its container.";
 const CERTIFICATES =
   'PEM files for TLS connections to NATS: the CA of the servers, the client certificate, and its private key.';
 
@@ -79,10 +79,10 @@ export const baseSettings = z.object({
     .string()
     .optional()
     .describe(
-      'The directory in which the Kubernetes Secrets that clusters refer to are kept as files. It should be on an in-memory file system. If it is not set, no Secrets are read.',
+      'The directory in which the service keeps file copies of the Kubernetes Secrets that cluster configurations refer to. It should be on an in-memory file system. If no directory is set, no Secrets are read.',
     ),
   secretsRefreshMs: integerSetting({ min: 100, max: 3_600_000, default: 10_000 }).describe(
-    'How often those Kubernetes Secrets are read again. At most ten Secrets are read per second.',
+    'How often the service rereads the Kubernetes Secrets that cluster configurations refer to. At most ten Secrets are read per second.',
   ),
 });
 

@@ -75,7 +75,7 @@ function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
       zh: `有 ${lines.length} 处设置有误：${joinTexts(lines).zh}`,
     },
     remedy: {
-      en: `Correct ${lines.length === 1 ? 'that environment variable' : 'those environment variables'} and start again.`,
+      en: `Correct the invalid ${lines.length === 1 ? 'environment variable' : 'environment variables'}, and restart the service.`,
       zh: '请更正所指的环境变量，然后重新启动。',
     },
   });

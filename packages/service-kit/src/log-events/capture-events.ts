@@ -5,17 +5,17 @@ export const CAPTURE_EVENTS = {
   'other-members-used': [
     'info',
     'The configured endpoints do not lead to the majority; using other members',
-    '`endpoints` lists the members that are used instead. `etcd-ops status` shows how to repair the cluster.',
+    'The field `endpoints` lists the members that are used instead of the configured endpoints. `etcd-ops status` shows how to repair the cluster.',
   ],
   'stepped-down': [
     'warn',
     'The majority cannot be reached from here; leaving the backups to another daemon',
-    'A daemon that runs with `--standby` next to a member of the majority becomes the active daemon.',
+    'If a daemon runs with `--standby` on the host of a member of the majority, that daemon becomes the active daemon.',
   ],
   'history-begun': [
     'info',
     'A new history begins',
-    '`cause` gives the reason. `first` means the first backup. `gap`, `fork` (a diverged history) and `resume` are logged as warnings.',
+    'The field `cause` gives the reason. The cause `first` means the first backup. The causes `gap`, `fork` (a diverged history) and `resume` are logged as warnings.',
   ],
   'capture-resumed': ['info', 'Capture resumed'],
   'capture-resumed-unproven': ['info', 'Capture resumed; its last revision could not be compared'],
@@ -23,7 +23,7 @@ export const CAPTURE_EVENTS = {
   'capture-behind': [
     'warn',
     'Capture is far behind; catching up with a full snapshot',
-    'No changes are lost, but the timestamps of these revisions are less precise.',
+    'No changes are lost, but the revisions that are taken from the full snapshot get less precise timestamps.',
   ],
   'capture-caught-up': ['info', 'Capture caught up with a full snapshot'],
   'capture-gap': [
@@ -59,13 +59,13 @@ export const CAPTURE_EVENTS = {
   'stream-hole': [
     'error',
     'The event stream lost messages; capturing again from before the loss',
-    'NATS lost messages that it had acknowledged. etcd still has those changes.',
+    'NATS lost messages that it had acknowledged. etcd still has the changes that were in the lost messages.',
     'capture-falls-behind',
   ],
   'stream-not-durable': [
     'error',
     'Captured rows cannot become durable because the event stream lost messages; restarting capture',
-    'This is the same loss as in `stream-hole`, but it was detected while capturing.',
+    'NATS lost messages that it had acknowledged, as in the event `stream-hole`. In this case the loss was detected while capture was running.',
     'capture-falls-behind',
   ],
   'watch-hole': [
@@ -77,14 +77,14 @@ export const CAPTURE_EVENTS = {
   'watch-compacted': [
     'warn',
     'A compaction overtook the backlog; restarting capture',
-    'etcd compacted revisions that the watch had not delivered yet. The restart determines how many changes were lost.',
+    'etcd compacted revisions that the watch had not delivered yet. When capture restarts, it determines how many changes were lost.',
   ],
-  'watch-broken': ['warn', 'The watch broke; restarting capture', 'A member or a connection was lost.'],
+  'watch-broken': ['warn', 'The watch broke; restarting capture', 'An etcd member failed, or the connection to the member was lost.'],
   'watch-ended': ['warn', 'The watch ended; restarting capture', 'The etcd member closed the watch.'],
   'watch-spared': [
     'warn',
     'Watch cancelled to reduce load on etcd; capture restarts and catches up',
-    'The watch was paused for a long time, or fell far behind. `reason` says which.',
+    'The watch was paused for a long time, or fell far behind. The field `reason` says which of the two happened.',
   ],
   'stream-full': [
     'warn',
@@ -101,7 +101,7 @@ export const CAPTURE_EVENTS = {
   'owner-not-renewed': [
     'warn',
     'Could not renew the ownership; capture continues',
-    'If another watcher also starts capturing this cluster, the event stream accepts the changes from only one of the two.',
+    'If another watcher also starts capturing this cluster, the event stream accepts the changes from only one of the two watchers.',
   ],
   'owners-unseen': ['debug', 'Could not create the owner key'],
   'watchers-reopened': ['debug', 'Reopening the watch on the other watchers'],
@@ -111,7 +111,7 @@ export const CAPTURE_EVENTS = {
   'full-request-failed': [
     'error',
     'Could not request a full snapshot',
-    'A new history cannot be restored until it has a full snapshot. The request is retried.',
+    'After the first start, a gap or a diverged history, new changes cannot be restored until a full snapshot is taken. The request is retried.',
     'backups-stand-still',
   ],
   'base-unseen': ['debug', 'Could not check whether the captured rows have a full snapshot as their base'],
@@ -132,7 +132,7 @@ export const CAPTURE_EVENTS = {
   'leases-left': [
     'warn',
     'Capture ended before the TTLs of all leases were known',
-    'The next watcher requests the TTLs again. Until then, a restore uses `--lease-unknown-ttl` for the leases of keys that were written after the revision in `asked`.',
+    'The next watcher requests the TTLs again. Until then, the TTL may be unknown for keys that were written after the revision in the field `asked`. A restore gives their leases the TTL of `--lease-unknown-ttl`.',
   ],
   'leases-unseen': ['warn', 'A request for lease TTLs failed', 'The TTLs are requested again, or remain unknown.'],
   'capture-without-store': [

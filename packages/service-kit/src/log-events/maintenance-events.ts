@@ -33,7 +33,7 @@ export const MAINTENANCE_EVENTS = {
   'identity-command-failed': [
     'warn',
     'The identity command failed; backups begin without the private key',
-    'Restores, test restores and merges run the command again, and fail until it succeeds.',
+    'Restores, test restores and merges run the identity command again. They fail until that command succeeds.',
   ],
   merged: ['info', 'Deltas were merged'],
   'interim-stored': ['info', 'A long chain was merged into an interim full'],
@@ -55,7 +55,7 @@ export const MAINTENANCE_EVENTS = {
   'chain-proved': [
     'info',
     "Rebuilt a chain and compared it with the cluster's hashes",
-    'A test restore has finished. It is logged as an error when `verdict` is `failed`.',
+    'A test restore has finished. This event is logged as an error when the field `verdict` is `failed`.',
     'what-proof-means',
   ],
   'verify-failed': [
@@ -69,7 +69,7 @@ export const MAINTENANCE_EVENTS = {
   'witness-not-stored': [
     'warn',
     'The hash of a member was not stored',
-    '`reason` gives the cause: the member is lagging, the cluster was restored, or there is nothing to compare the hash with.',
+    'The field `reason` gives the cause: the member is lagging, the cluster was restored, or there is nothing to compare the hash with.',
   ],
   'members-disagree': [
     'error',
@@ -81,7 +81,7 @@ export const MAINTENANCE_EVENTS = {
   'member-disk-unknown': [
     'warn',
     'The disk of a member on this host cannot be measured',
-    'Run `etcd-ops init` again as root, and follow the advice in its warnings. Until then, monitor that disk yourself.',
+    'Run `etcd-ops init` again as root, and follow the advice in its warnings. Until then, monitor the disk of the member yourself.',
   ],
   'leader-moved': ['info', 'Leadership moved'],
   'history-compacted': ['info', 'History compacted'],

@@ -8,7 +8,7 @@ export const MIRROR_EVENTS = {
   'mirror-copy-compacted': [
     'warn',
     'The source compacted the revision that the mirror copies; it copies a newer one',
-    'If this happens five times, the mirror exits. Compact the source less often, or copy from a backup.',
+    'If the source compacts the revision being copied five times, the mirror exits. Compact the source less often, or copy from a backup.',
   ],
   'mirror-replayed': ['info', 'The mirror replayed changes from backups'],
   'mirror-waits': ['info', 'The mirror waits for backups of its source'],
@@ -18,7 +18,7 @@ export const MIRROR_EVENTS = {
   'mirror-contents-differ': [
     'warn',
     'Keys of the target differ from the source',
-    '`etcd-ops mirror status` lists the keys, and `mirror compare --repair` writes them again.',
+    '`etcd-ops mirror status` lists the keys that differ, and `mirror compare --repair` copies them from the source again.',
   ],
   'mirror-comparison-failed': [
     'warn',
@@ -33,7 +33,7 @@ export const MIRROR_EVENTS = {
   'mirror-foreign-write': [
     'warn',
     'Another client wrote to the range of the mirror',
-    'By default, the mirror then stops. `--foreign-writes` changes this.',
+    'By default, the mirror stops after a write by another client. `--foreign-writes` selects a different reaction.',
   ],
   'mirror-skips-undone': [
     'warn',
@@ -48,17 +48,17 @@ export const MIRROR_EVENTS = {
   'mirror-prefix-empty': [
     'warn',
     'The source has no key with the prefix of the mirror',
-    'This is logged before the first copy. Check `prefix` for a typo. Keys that are created later are mirrored.',
+    'This event is logged before the first copy. Check the field `prefix` for a typo. Keys that are created later are mirrored.',
   ],
   'mirror-values-bound': [
     'warn',
     'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
-    '`key` is the first key whose value is encrypted with aesgcm or KMS. No API server can decrypt such values under a different prefix. They become readable again when they are mirrored back to their original keys.',
+    'The field `key` names the first key whose value is encrypted with aesgcm or KMS. No API server can decrypt such values under a different prefix. They become readable again when they are mirrored back to their original keys.',
   ],
   'mirror-ttl-unknown': [
     'warn',
     'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl',
-    'This happens, for example, when the lease was granted before capture began.',
+    'A TTL is unknown, for example, when the lease was granted before capture began.',
   ],
   'mirror-leases-failed': [
     'warn',

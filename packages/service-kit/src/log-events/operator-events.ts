@@ -19,7 +19,7 @@ export const OPERATOR_EVENTS = {
   'operator-watch-reopened': [
     'warn',
     'Reopening the watch on a kind of resources',
-    "Status 404 means that the chart's CustomResourceDefinitions are not installed.",
+    "The HTTP status 404 means that the chart's CustomResourceDefinitions are not installed.",
   ],
   'operator-reconcile-failed': [
     'warn',

@@ -50,7 +50,7 @@ export const PROCESS_EVENTS = {
   'setting-unknown': [
     'warn',
     'Unknown setting',
-    'This service does not read that environment variable. Check its name for a typo.',
+    'This service does not read the environment variable that the log line names. Check the name for a typo.',
   ],
   'health-served': ['info', 'Health and metrics are served'],
   'health-request-failed': [
@@ -115,7 +115,7 @@ export const PROCESS_EVENTS = {
   'cluster-job-stop-failed': [
     'warn',
     'The job of a cluster failed while it was stopping',
-    'The failure has no effect.',
+    'The failure has no effect, because the job was stopping anyway.',
   ],
   'etcd-close-failed': ['debug', 'A connection to etcd did not close cleanly'],
   'etcd-rights-untried': ['debug', 'Could not check the permissions in etcd'],
@@ -142,7 +142,7 @@ export const PROCESS_EVENTS = {
   'recipients-differ': [
     'warn',
     'The record in the store names other recipients than these settings',
-    'The daemon encrypts to the recipients in its own settings. Unless another host is configured with the recorded recipients, someone has changed the record.',
+    'The daemon encrypts to the recipients in its own settings. Either another host is configured with the recorded recipients, or someone has changed the record in the store.',
   ],
   'state-in-store': [
     'warn',
@@ -152,12 +152,12 @@ export const PROCESS_EVENTS = {
   'store-is-local': [
     'warn',
     'A store that looks remote is a folder of this host',
-    'Backups continue, but they are stored on this host. `reason` shows how to specify the remote store.',
+    'Backups continue, but they are stored on this host. The field `reason` shows how to specify the remote store.',
   ],
   'default-storage': [
     'info',
     'The defaults keep 240 uncompressed fulls and all changes between them; --preset recommended stores far less',
-    '`willStore` and `fullsBytes` estimate the total size of the full snapshots from the current size of the databases.',
+    'The fields `willStore` and `fullsBytes` estimate the total size of the full snapshots from the current size of the databases.',
   ],
   'backing-up': ['info', 'Backing up'],
   'standing-by': ['info', 'Standing by: another daemon backs up this cluster'],
@@ -165,7 +165,7 @@ export const PROCESS_EVENTS = {
   'awaiting-previous-writer': [
     'info',
     'Waiting to see whether the previous writer has ended',
-    "After a crash, this host cannot be distinguished from a clone until the previous daemon's writer record misses a renewal. Changes are still captured in the meantime.",
+    'After a crash, the daemon cannot tell whether this host has restarted or is a clone of a running host. It waits until the previous daemon misses a renewal of its record in the store. Changes are still captured in the meantime.',
   ],
   'state-outdated': [
     'warn',
@@ -185,12 +185,12 @@ export const PROCESS_EVENTS = {
   'uploads-held': [
     'warn',
     'This host wrote last; it captures, and holds its uploads',
-    'The daemon started while the store was failing, so its uploads are paused. `taking-over` is logged once the store confirms that no other daemon has written.',
+    'The daemon started while the store was failing, so its uploads are paused. The event `taking-over` is logged once the store confirms that no other daemon has written.',
   ],
   'backlog-stored': [
     'info',
     'Stored the changes that waited here',
-    'A daemon that cannot become active has uploaded its backlog, which does not need etcd.',
+    'A daemon that cannot become active has uploaded its backlog. Uploading a backlog does not need etcd.',
   ],
   'backlog-failed': [
     'warn',
@@ -200,18 +200,18 @@ export const PROCESS_EVENTS = {
   'backlog-contradicts': [
     'warn',
     'Set aside captured changes that were not found in the backups',
-    'The changes are kept in `path`. Usually etcd was restored, or this host was cloned or reverted. If the line has an `error`, the changes could not be compared with the backups.',
+    'The changes are kept in the directory that the field `path` names. Usually etcd was restored, or this host was cloned or reverted. If the line has an `error`, the changes could not be compared with the backups.',
     'changes-that-are-set-aside',
   ],
   yielding: [
     'warn',
     'This host cannot capture; it yields to a standby that can',
-    '`lacks` gives the cause: `disk` (the disk is full), `reserve` (only the reserved disk space is left) or `etcd` (this host cannot reach etcd). `host` is the standby that becomes active.',
+    'The field `lacks` gives the cause: `disk` (the disk is full), `reserve` (only the reserved disk space is left) or `etcd` (this host cannot reach etcd). The field `host` names the standby that becomes active.',
   ],
   'nats-set-aside': [
     'error',
     'The store of the private NATS server was unusable, and is set aside',
-    'The old NATS data is kept in `path`. The daemon catches up from the backups and from etcd.',
+    'The old NATS data is kept in the directory that the field `path` names. The daemon catches up from the backups and from etcd.',
     'a-damaged-state-directory',
   ],
   'daemon-restarted': [
@@ -273,7 +273,7 @@ export const PROCESS_EVENTS = {
     'Could not use the renewed certificate of the console; the old one stays in use',
     'Correct the files that the error names before the old certificate expires.',
   ],
-  'console-waits': ['warn', 'The console waits for a restorer', 'The pages are served once a restorer responds.'],
+  'console-waits': ['warn', 'The console waits for a restorer', 'The console serves its pages once a restorer service responds.'],
   'file-applied': ['info', 'Configuration of the clusters reloaded'],
   'file-wrong': [
     'error',

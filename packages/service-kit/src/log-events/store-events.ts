@@ -10,24 +10,24 @@ export const STORE_EVENTS = {
   'keys-lost': [
     'error',
     'KEYS LOST: most keys of the cluster are gone',
-    '`before` and `keys` are the key counts of two consecutive full snapshots.',
+    'The fields `before` and `keys` give the key counts of two consecutive full snapshots.',
     'most-keys-are-gone',
   ],
   'deletion-alarm': [
     'warn',
     'DELETED: this may be an accident',
-    'A namespace, a CRD, a Helm release, or a large share of a prefix or kind was deleted. Pass the ID in `deletion` to `undelete --deletion`. The ID in `accident` also includes the deletions just before and after this one.',
+    'A namespace, a CRD, a Helm release, or a large share of the keys under a prefix or of the objects of a kind was deleted. To undo the deletion, pass the ID in the field `deletion` to `undelete --deletion`. To also undo the deletions just before and after it, pass the ID in the field `accident`.',
     'an-alarm-reports-a-deletion',
   ],
   'deletion-unpinned': [
     'warn',
     'Could not pin the state before a deletion',
-    'The alarm is still raised. Without a pin, that state is kept only as long as the retention policy allows.',
+    'The alarm is still raised. Without a pin, the state before the deletion is kept only as long as the retention policy allows.',
   ],
   'deletions-unseen': [
     'warn',
     'Could not look for deletions in a delta',
-    'The delta was uploaded, and `etcd-ops deleted` lists its deletions, but they may not have raised an alarm.',
+    'The delta was uploaded, and `etcd-ops deleted` lists its deletions, but those deletions may not have raised an alarm.',
   ],
   'alarms-unchecked': [
     'warn',
@@ -43,7 +43,7 @@ export const STORE_EVENTS = {
   'objects-lost': [
     'warn',
     'Objects of the repository were deleted or damaged',
-    '`what` is `fulls`, `chain` or `records`. The daemon takes a full snapshot, or writes the record again.',
+    'The field `what` names the damaged part: `fulls` (full snapshots), `chain` (the backup chain) or `records`. The daemon takes a full snapshot, or writes the record again.',
   ],
   'repair-requested': ['info', 'Requested a full snapshot to repair the backups'],
   'repair-failed': [
@@ -64,7 +64,7 @@ export const STORE_EVENTS = {
   'full-forked': [
     'warn',
     'The cluster forked, and no watcher captures it: this full snapshot begins a new timeline',
-    "The cluster's history has diverged from the backups. The uploader detected this because deltas are turned off.",
+    "The cluster's history has diverged from the backups. Deltas are turned off, so no watch is running, and the uploader detected the divergence from the full snapshot.",
   ],
   'configuration-not-kept': [
     'warn',
@@ -74,7 +74,7 @@ export const STORE_EVENTS = {
   'settings-weakened': [
     'warn',
     'These settings protect the backups less than the recorded ones',
-    '`what` names the change: `encryption` (turned off), `recipients` (a recipient was removed) or `retention` (shortened).',
+    'The field `what` names the change: `encryption` (turned off), `recipients` (a recipient was removed) or `retention` (shortened).',
   ],
   'position-behind': [
     'warn',
@@ -91,7 +91,7 @@ export const STORE_EVENTS = {
   'events-unanchored': [
     'error',
     'Ignored events that do not follow any recorded position',
-    'The beginning of the event stream does not connect to the backups in the repository. The watcher repairs this.',
+    'The first changes in the event stream do not continue from the last revision in the repository. The watcher service repairs this automatically.',
     'capture-falls-behind',
   ],
   'delta-displaced': [
@@ -105,12 +105,12 @@ export const STORE_EVENTS = {
   'edge-open': [
     'warn',
     'Could not run the edge proof of this full snapshot',
-    'The consistency check against the deltas did not run, and `reason` says why. The check runs again for the next full snapshot.',
+    'The consistency check against the deltas did not run, and the field `reason` says why. The check runs again for the next full snapshot.',
   ],
   'edge-broken-off': [
     'warn',
     'The edge proof of this full snapshot is undecided',
-    'The consistency check against the deltas had no result, and `problem` says why. The check runs again for the next full snapshot.',
+    'The consistency check against the deltas had no result, and the field `problem` says why. The check runs again for the next full snapshot.',
   ],
   'edge-failed': [
     'error',
@@ -121,7 +121,7 @@ export const STORE_EVENTS = {
   'leases-differ': [
     'warn',
     'Lease TTLs differ between this full snapshot and the deltas',
-    'This is not a failure, because etcd may grant the same lease ID again with a different TTL.',
+    'The difference is not a failure, because etcd may grant the same lease ID again with a different TTL.',
   ],
   'stream-kept': [
     'warn',

@@ -8,7 +8,7 @@ export const TASK_EVENTS = {
   'task-waiting': [
     'info',
     'Task waiting',
-    'A waiting task occupies no slot, and does not use up an attempt. `reason` says what the task is waiting for.',
+    'A waiting task does not count against the limit of concurrent tasks, and does not use up an attempt. The field `reason` says what the task is waiting for.',
   ],
   'task-cancel-requested': ['info', 'The cancellation of a job was requested'],
   'task-cancelled': ['info', 'Task cancelled'],
@@ -25,19 +25,19 @@ export const TASK_EVENTS = {
   'task-dead': [
     'error',
     'Task given up',
-    'All attempts failed, or the error is not retriable. The scheduler queues the task again, unless it is a restore or a defragmentation.',
+    'All attempts failed, or the error is not retriable. The scheduler queues the task again, unless the task is a restore or a defragmentation.',
     'backups-stand-still',
   ],
   'task-left': [
     'info',
     'Task left to the worker that is running it',
-    'That worker is still running, but may be disconnected from NATS.',
+    'The worker that first received the task is still running, but may be disconnected from NATS.',
   ],
   'task-released': ['info', 'Task returned to the queue'],
   'task-handed-over': [
     'warn',
     'Task left to another instance after a local failure',
-    'The task fails only after every instance has tried it.',
+    'The task fails only after every instance of the service has tried it.',
   ],
   'machine-unable': [
     'warn',
@@ -56,7 +56,7 @@ export const TASK_EVENTS = {
   'tasks-unreadable': [
     'error',
     'The task queue holds unreadable messages',
-    'This happens after a single NATS server loses power. An operator has to purge the queue.',
+    'Messages can become unreadable when a standalone NATS server loses power. An operator has to purge the queue.',
     'backups-stand-still',
   ],
   'task-dispatch-failed': [
@@ -103,7 +103,7 @@ export const TASK_EVENTS = {
   'proof-full-failed': [
     'error',
     'Could not request a full snapshot after a failed edge proof',
-    'Take a full snapshot yourself with `snapshot`. It shows whether the previous snapshot or the deltas are wrong.',
+    'Take a full snapshot yourself with `snapshot`. The consistency check of the new snapshot shows whether the previous snapshot or the deltas are wrong.',
     'what-proof-means',
   ],
   'history-reopened': [
@@ -140,7 +140,7 @@ export const TASK_EVENTS = {
   'notify-web-page': [
     'warn',
     'A receiver answers with a web page',
-    'The notification is not sent again. Check that it arrived, because the web page may come from a proxy or a login form.',
+    'The notification is not sent again. Check that the notification arrived, because a proxy or a login form may have answered instead of the receiver.',
     'delivery',
   ],
   'heartbeat-failed': ['warn', 'The heartbeat failed', 'The heartbeat is retried every 30 s.', 'heartbeat'],

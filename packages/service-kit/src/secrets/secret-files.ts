@@ -103,7 +103,7 @@ export class SecretFiles implements AsyncDisposable {
           zh: `集群引用了 ${path}，但此进程未配置为读取 Kubernetes Secret`,
         },
         remedy: {
-          en: 'Set ETCD_OPS_SECRETS_DIR for the service. The Helm chart sets it when operator.enabled is true.',
+          en: 'Set ETCD_OPS_SECRETS_DIR for the service. The Helm chart sets this environment variable when operator.enabled is true.',
           zh: '请为该服务设置 ETCD_OPS_SECRETS_DIR；chart 在 operator.enabled 时会自动设置。',
         },
       });

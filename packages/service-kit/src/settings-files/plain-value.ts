@@ -4,7 +4,7 @@ import { isAlias, isCollection, isNode, isPair, type Document } from 'yaml';
 /** An error that explains to the user why a valid YAML document cannot be converted to data. */
 export class NoPlainValue extends Error {
   readonly remedy = {
-    en: 'Write the value out where it is needed, instead of *alias and &anchor.',
+    en: 'Repeat the value wherever it is needed, instead of using a YAML *alias and &anchor.',
     zh: '请在需要的位置直接写出该值，不要使用 *alias 和 &anchor。',
   };
   readonly said: LocalizedText;

@@ -58,7 +58,7 @@ export function oldRepository(old: string, now: string): OldPlace | undefined {
       zh: `集群名称两端的空白、引号或换行不再属于名称，而 ${visibleShellWord(old)} 中存有旧名称下的备份`,
     },
     remedy: {
-      en: `${command === undefined ? '' : `To continue these backups: ${command}. `}To read them: --cluster-name ${visibleShellWord(folder)}.`,
+      en: `${command === undefined ? '' : `To continue these backups under the new name, run: ${command}. `}To read these backups, use --cluster-name ${visibleShellWord(folder)}.`,
       zh: `${command === undefined ? '' : `继续使用：${command}。`}读取：--cluster-name ${visibleShellWord(folder)}。`,
     },
   };
@@ -68,7 +68,7 @@ function remedyForOldBucket(old: string, flag: string | undefined): LocalizedTex
   const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
     return {
-      en: `Rename the folder to a plain name, and use that name: ${aside}.`,
+      en: `Rename the folder to a name without special characters, and use the new name: ${aside}.`,
       zh: `请将该目录改为普通名称后使用：${aside}。`,
     };
   }

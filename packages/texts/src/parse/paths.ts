@@ -13,7 +13,7 @@ const UNEXPANDED = /^(?:~[A-Za-z_][\w.-]*|\$\{?[A-Za-z_]\w*\}?)(?=\/|$)/;
 export function parsePath(text: string): string {
   const path = text.replace(/^file:/i, () => 'file:');
   refuseControl(path);
-  if (path === '') throw new ValueError({ en: 'It must not be empty.', zh: '不能为空。' });
+  if (path === '') throw new ValueError({ en: 'The path must not be empty.', zh: '不能为空。' });
   if (path.startsWith('file:/')) return pathOfUrl(path);
   if (/^[a-z][a-z0-9+.-]*:\/\//i.test(path)) {
     throw new ValueError({ en: 'A path on this host is needed, not a URL.', zh: '需要本机上的路径，而不是 URL。' });

@@ -116,7 +116,7 @@ export function describeMistakenFolder(
     zh: `备份位于本机目录 ${folder}，而不是 ${mistakenFor}，因此不在异地。`,
   };
   const remedy = {
-    en: `${correct.en}; \`etcd-ops copy\` copies the existing backups there. If you do mean the local folder, give its absolute path.`,
+    en: `${correct.en}; \`etcd-ops copy\` copies the existing backups to that location. If you do mean the local folder, give its absolute path.`,
     zh: `${correct.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
   };
   return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
@@ -191,7 +191,7 @@ function notABucket(address: string, folder?: string): ValueError {
       : { en: intended, zh: intended };
   const local = folder === undefined ? { en: '', zh: '' } : forFolder(folder);
   return new ValueError({
-    en: `This is the address of a store, but a bucket is needed: write ${write.en}.${local.en}`,
+    en: `This is the address of a storage server, but a bucket is needed: write ${write.en}.${local.en}`,
     zh: `这是对象存储的地址，而此处需要 bucket：请写 ${write.zh}。${local.zh}`,
   });
 }

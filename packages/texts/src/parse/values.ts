@@ -67,11 +67,11 @@ export function parseCount(text: string): number {
 export function parseBoolean(text: string): boolean {
   if (/^(true|t|yes|y|on|1)$/i.test(text)) return true;
   if (/^(false|f|no|n|off|0)$/i.test(text)) return false;
-  throw new ValueError({ en: 'true or false is needed.', zh: '需要 true 或 false。' });
+  throw new ValueError({ en: 'The value must be true or false.', zh: '需要 true 或 false。' });
 }
 
 export function parseText(text: string): string {
-  if (text === '') throw new ValueError({ en: 'It must not be empty.', zh: '不能为空。' });
+  if (text === '') throw new ValueError({ en: 'The value must not be empty.', zh: '不能为空。' });
   return text;
 }
 

@@ -34,15 +34,15 @@ export function describePolicy(settings: PolicySettings): string {
   const deltas =
     deltaRetention === 'with-base'
       ? {
-          en: 'Deltas are kept as long as a kept full snapshot can use them',
+          en: 'Deltas are kept as long as they can be applied to a full snapshot that is kept',
           zh: '只要保留的全量备份还用得到，增量备份就会保留',
         }
       : hasWindow
         ? {
-            en: 'Outside that window, only the newest full snapshot keeps its deltas',
+            en: `Deltas older than ${window} are kept only if they belong to the newest full snapshot`,
             zh: '除此之外，只有最新的全量备份保留其增量备份',
           }
-        : { en: 'Only the newest full snapshot keeps its deltas', zh: '只有最新的全量备份保留其增量备份' };
+        : { en: 'Only the deltas after the newest full snapshot are kept', zh: '只有最新的全量备份保留其增量备份' };
   const name = policyNameOf(settings);
   return ownText({
     en: `Policy ${name}${rules.length === 0 ? '' : `: ${rules.map(({ en }) => en).join(', ')}`} (time zone ${timeZone}).${hasWindow ? ` Every point in time of the last ${window} stays restorable.` : ''} ${deltas.en}.`,

@@ -21,7 +21,7 @@ export function repositoryInUse(
   // Equal cluster ids do not show that the clusters are the same, because clusters with default names share their ids.
   const isMaybeSame = record.clusterId === own.clusterId;
   const joining = isMaybeSame
-    ? 'If both daemons back up the same cluster, this daemon joins in after the other daemon has uploaded its next changes. Otherwise, give'
+    ? 'If both daemons back up the same cluster, this daemon also starts backing it up after the other daemon has uploaded its next changes. Otherwise, give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
     message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
@@ -49,7 +49,7 @@ function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Reme
           zh: `本集群先备份到该仓库，但另一个集群已接管该仓库。若另一个集群是副本，请先停止它的备份，再收回仓库：${order}。`,
         }
       : {
-          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If it replaces the other cluster, stop the other daemon, and run ${order}.`,
+          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If this cluster replaces the other cluster, stop the other daemon, and run ${order}.`,
           zh: `两个集群的历史已分叉，因此即使另一个守护进程停止，本集群也不会被备份。若两者都要备份，请为本集群另起名称，如 ${cluster}-2。若本集群要取代另一个集群，请先停止另一个守护进程，再运行 ${order}。`,
         };
   };

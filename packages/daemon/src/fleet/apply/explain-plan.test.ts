@@ -51,7 +51,7 @@ test.for<[object, RegExp]>([
   [{ store: folder('/new') }, /^store.bucket .*stay in Local \/old.*key of age1old/],
   [{ store: folder('/old/') }, /^store.bucket The services use/],
   [{ encryption: { recipients: ['age1new'] } }, /requests a full.*old key of age1old/],
-  [{ retention: { maxBackups: 2 } }, /^retention.maxBackups .*number is unknown/],
+  [{ retention: { maxBackups: 2 } }, /^retention.maxBackups .*number of these backups is unknown/],
   [{ destinations: [] }, /no longer copied to Local \/far.*stay in Local \/far/],
   [{ store: folder('/far'), destinations: [] }, /Backups in Local \/far that the new retention/],
   [copy('renamed', '/far'), /periodMs The services use/],

@@ -49,25 +49,25 @@ async function explainCluster(
   const before = listed?.spec;
   if (before === undefined) {
     if (after === undefined || listed !== undefined) {
-      return [{ en: 'Its registered configuration cannot be read.', zh: '无法读取其已登记的配置。' }];
+      return [{ en: 'The registered configuration of this cluster cannot be read.', zh: '无法读取其已登记的配置。' }];
     }
     const place = describeStoreSpec(after.store);
-    return [{ en: `Its backups go to ${place}.`, zh: `其备份写入 ${place}。` }];
+    return [{ en: `The backups go to ${place}.`, zh: `其备份写入 ${place}。` }];
   }
   if (after !== undefined) return await explainChange({ before, after, stores });
   if (action === 'keep') {
     const place = describeStoreSpec(before.store);
     return [
       {
-        en: `It is still backed up to ${place}. Add --prune to stop backing it up.`,
+        en: `This cluster is still backed up to ${place}. Add --prune to stop backing it up.`,
         zh: `它仍会备份到 ${place}。加 --prune 可停止。`,
       },
     ];
   }
-  const texts = [{ en: 'It is no longer backed up.', zh: '不再备份该集群。' }];
+  const texts = [{ en: 'This cluster is no longer backed up.', zh: '不再备份该集群。' }];
   if (before.managedBy === 'operator') {
     texts.push({
-      en: 'It was registered by `cluster add` or `fleet rebuild`, not by a file.',
+      en: 'This cluster was registered by `cluster add` or `fleet rebuild`, not by a file.',
       zh: '它由 `cluster add` 或 `fleet rebuild` 登记，并非来自文件。',
     });
   }
@@ -86,7 +86,7 @@ function explainProbableRename(spec: ClusterSpec, outside: readonly ClusterStep[
         ? { en: ', so this etcd is backed up twice', zh: '，因此该 etcd 会被备份两次' }
         : { en: '', zh: '' };
     return {
-      en: `It shares endpoints with ${name}${twice.en}. Backups are not moved when a cluster is renamed: the existing backups stay under ${name}.`,
+      en: `This cluster shares endpoints with ${name}${twice.en}. Backups are not moved when a cluster is renamed: the existing backups stay under ${name}.`,
       zh: `它与 ${name} 有相同的 endpoint${twice.zh}。备份不会随名称迁移：此前的备份仍在 ${name} 名下。`,
     };
   });
@@ -149,7 +149,7 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
 function explainReplicas(replicas: number): LocalizedText {
   const spare = Math.floor((replicas - 1) / 2);
   return spare === 0
-    ? { en: 'The loss of ONE NATS node can then stop the backups.', zh: '此后只要一个 NATS 节点故障，备份就可能停止。' }
+    ? { en: 'After this change, the loss of ONE NATS node can stop the backups.', zh: '此后只要一个 NATS 节点故障，备份就可能停止。' }
     : {
         en: `Once the replicas are in sync, backups continue after the loss of ${spare} of the ${replicas} NATS nodes.`,
         zh: `副本同步完成后，${replicas} 个节点中有 ${spare} 个故障，备份仍可继续。`,

@@ -31,7 +31,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     identityFile === undefined
       ? { en: 'The restorers need this key file on their hosts.', zh: 'restorer 所在的主机上需要有该密钥文件。' }
       : {
-          en: `The restorers no longer read ${identityFile}. Backups that only the keys in this file can decrypt cannot be restored, verified or merged without those keys.`,
+          en: `The restorers no longer read ${identityFile}. If a backup can be decrypted only with a key from this file, the restorers can no longer restore, verify or merge that backup.`,
           zh: `restorer 不再读取 ${identityFile}。只能用其中密钥打开的备份，缺少这些密钥就无法恢复、验证或合并。`,
         },
   ],
@@ -67,7 +67,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   compaction: ({ after }) => [
     after.compaction === undefined
       ? {
-          en: 'The fleet no longer compacts this etcd. Its history keeps growing unless another program compacts it.',
+          en: 'The fleet no longer compacts this etcd. The history in etcd keeps growing unless another program compacts it.',
           zh: '不再压缩该 etcd 的历史；若没有其他程序压缩，历史将持续增长。',
         }
       : {
@@ -93,7 +93,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     const size = formatBytes(after.eventBytesMax);
     return [
       {
-        en: `While the store is unreachable, capture pauses once the backlog reaches ${size}. A single revision larger than that cannot be captured.`,
+        en: `While the store is unreachable, capture pauses once the backlog reaches ${size}. A single revision larger than this limit cannot be captured.`,
         zh: `存储不可用时，变更累积到 ${size} 后捕获暂停。大于该值的 revision 无法捕获。`,
       },
     ];
@@ -101,11 +101,11 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   takeOver: ({ after: { takeOver } }) => [
     takeOver === undefined
       ? {
-          en: 'If this cluster has already taken over the repository, that is not undone.',
+          en: 'If this cluster has already taken over the repository, removing takeOver does not undo the takeover.',
           zh: '已经完成的接管不会被撤销。',
         }
       : {
-          en: `If this cluster is fenced with the ID ${takeOver}, it takes over the repository once the other daemon or fleet has stopped writing to it.`,
+          en: `If this cluster is fenced with the ID ${takeOver}, it takes over the repository once the other daemon or fleet has stopped writing to the repository.`,
           zh: `若本集群的隔离标识为 ${takeOver}，则在另一个守护进程或多集群部署停止写入后接管该仓库。`,
         },
   ],
@@ -119,7 +119,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
           zh: '该集群原由 `cluster add` 或 `fleet rebuild` 登记，现改由此文件管理。',
         }
       : {
-          en: 'This cluster was registered by an EtcdBackup resource. From now on, the file manages it, and the operator rejects that resource.',
+          en: 'This cluster was registered by an EtcdBackup resource. From now on, the file manages it, and the Kubernetes operator rejects that resource.',
           zh: '该集群原由 EtcdBackup 登记，现改由此文件管理；operator 随后会拒绝该资源。',
         },
   ],
@@ -153,12 +153,12 @@ export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['s
   const keys = keyNames([...(stored?.recipients ?? []), await readFingerprints(spec)]);
   return [
     {
-      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, but retention and test restores no longer apply to them. To restore them, pass that store to \`etcd-ops restore\`.`,
+      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, but retention and test restores no longer apply to them. To restore these backups, pass their store to \`etcd-ops restore\`.`,
       zh: `${spec.name} 的备份${count ? `（${count.zh}）` : ''}留在 ${place}，不再清理或验证。要恢复它们，请向 \`etcd-ops restore\` 指定该存储。`,
     },
     ...(keys === undefined
       ? []
-      : [{ en: `To decrypt them, you need the key of ${keys.en}.`, zh: `解密它们需要 ${keys.zh} 的密钥。` }]),
+      : [{ en: `To decrypt these backups, you need the key of ${keys.en}.`, zh: `解密它们需要 ${keys.zh} 的密钥。` }]),
   ];
 }
 
@@ -172,7 +172,7 @@ function explainToggle(field: 'defrag' | 'proof' | 'merging', on: LocalizedText,
 async function explainConnection({ before, after }: SpecChange): Promise<LocalizedText[]> {
   const texts = [
     {
-      en: 'The services reconnect, and continue the existing backups if they reach the same etcd cluster.',
+      en: 'The services reconnect, and continue the existing backups if the new settings lead to the same etcd cluster.',
       zh: '各服务将重新连接；若仍是同一个 etcd，则接着原有备份继续。',
     },
   ];
@@ -193,7 +193,7 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
   return [
     {
-      en: `New backups go to ${place}, and existing backups are not moved there. The fleet can restore again once the new store has a full snapshot.`,
+      en: `New backups go to ${place}, and existing backups are not moved there. The fleet cannot restore this cluster until the new store has a full snapshot.`,
       zh: `新的备份写入 ${place}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
     },
     ...(promoted === undefined
@@ -278,7 +278,7 @@ async function explainRetention(
   if (removed === undefined) {
     return [
       {
-        en: `Backups in ${place} that the new retention policy does not keep are deleted permanently. Their number is unknown, because this host cannot read any backups there.`,
+        en: `Backups in ${place} that the new retention policy does not keep are deleted permanently. The number of these backups is unknown, because this host cannot read any backups in that store.`,
         zh: `${place} 中新保留策略不再保留的备份将被永久删除。本机读不到那里的备份，因此数量未知。`,
       },
     ];
@@ -286,7 +286,7 @@ async function explainRetention(
   if (removed.fulls + removed.deltas === 0) {
     return [
       {
-        en: `Of the current backups in ${place}, the new retention policy keeps all that the old policy keeps.`,
+        en: `The new retention policy keeps every existing backup in ${place} that the old policy keeps.`,
         zh: `${place} 的现有备份中，原策略保留的备份，新策略也都保留。`,
       },
     ];

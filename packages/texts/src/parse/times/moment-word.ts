@@ -73,7 +73,7 @@ export function parsePinName(typed: string): string {
     if (!(error instanceof TimeError)) throw error;
   }
   throw new ValueError({
-    en: 'This name would be read as a time, an id, latest or live. Choose another name, such as before-upgrade.',
+    en: 'This name cannot be used, because it would be read as a time, an id, or one of the keywords latest and live. Choose another name, such as before-upgrade.',
     zh: '它会被理解为时间、id、latest 或 live。请换一个名称，如 before-upgrade。',
   });
 }

@@ -82,7 +82,7 @@ test.each([
   ['3.4.2026', /3\.4 is ambiguous/],
   ['10M', /M is ambiguous/],
   ['2026122609', /ambiguous.*@2026122609/],
-  ['2026-10-25 02:30 Europe/Berlin', /occurs twice.*\+02:00 for the first, or \+01:00/],
+  ['2026-10-25 02:30 Europe/Berlin', /occurs twice.*\+02:00 for the first occurrence, or \+01:00/],
   ['2026-03-29 02:30 Europe/Berlin', /There is no 2026-03-29 02:30:00 in Europe\/Berlin/],
   ['2026-11-31 10:00', /There is no day 2026-11-31/],
   ['2026-13-01', /There is no day/],

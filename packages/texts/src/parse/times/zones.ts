@@ -146,7 +146,7 @@ export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local:
   if (named !== undefined) return undefined;
   const upper = word.toUpperCase();
   throw new TimeError({
-    en: `${upper} is ambiguous: it is used in ${zones.join(', ')}. Write one of these, or an offset like +08:00, in its place.`,
+    en: `${upper} is ambiguous: it is used in ${zones.join(', ')}. Replace the abbreviation with one of these time zones, or with an offset like +08:00.`,
     zh: `${upper} 有歧义：${zones.join('、')} 都使用该缩写。请改写为其中之一，或 +08:00 这样的偏移。`,
   });
 }
@@ -168,7 +168,7 @@ export function instantOf(wallMs: number, zone: Zone): number {
           zh: `${name} 没有 ${wall}：夏令时开始时跳过了该时间。`,
         }
       : {
-          en: `${wall} is ambiguous: it occurs twice in ${name}. Add ${before} for the first, or ${after} for the second.`,
+          en: `${wall} is ambiguous: it occurs twice in ${name}. Add ${before} for the first occurrence, or ${after} for the second.`,
           zh: `${wall} 有歧义：该时间在 ${name} 出现两次。第一次请加 ${before}，第二次请加 ${after}。`,
         },
   );
