@@ -5,8 +5,8 @@ import type { Subscription } from 'nats';
 const CAPTURE_TIMEOUT_MS = 20_000;
 
 /**
- * Measures capture by reading the event stream. It reports the last captured revision, and how long after etcd's response a write was
- * captured. It only observes, and the backup does not depend on it.
+ * Measures the capture of changes by reading the event stream. It reports the last captured revision, and the delay between etcd's response
+ * to a write and the capture of that write. This class only observes, and the backup does not depend on it.
  */
 export class CaptureMeter {
   readonly #subscription: Subscription;

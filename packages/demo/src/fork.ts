@@ -17,8 +17,8 @@ import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, DEMO_TOKEN, type RunningEtcd, type Stage } from './stage.ts';
 
 /**
- * How many revisions the replacement cluster is written past the last captured one. There, only the overlap check can detect the diverged
- * history.
+ * How many revisions the replacement cluster gets beyond the last captured revision of the lost cluster. The revision numbers then look
+ * like a continuation, so only a comparison of the changes can detect the diverged history.
  */
 const REVISIONS_BEYOND = 60;
 const FORK_TIMEOUT_MS = 25_000;
@@ -33,9 +33,9 @@ export interface ForkResult {
 }
 
 /**
- * Shows that a diverged history is detected. A cluster that was restored to an earlier state replaces the lost one, and has received new
- * writes. Its revision is past the last captured one and its IDs are the same, so a watch from the next revision would silently join two
- * histories.
+ * Shows that a diverged history is detected. The lost cluster is replaced by a cluster that was restored to an earlier state and has
+ * received new writes. The replacement has the same IDs, and a higher revision than the last captured revision. So a watch that simply
+ * continued from the next revision would silently join two histories.
  *
  * The services restart with only their stored state. They must detect the divergence, leave the first timeline unchanged, and begin a
  * second timeline from which the newest state can be restored.
@@ -43,7 +43,7 @@ export interface ForkResult {
 export async function proveFork(scene: {
   stage: Stage;
   narrator: Narrator;
-  /** A data directory from before the mistake. */
+  /** A data directory with the state from before the accidental deletion. */
   dataDir: string;
   /** Last captured revision of the lost cluster. */
   captured: number;

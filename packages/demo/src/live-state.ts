@@ -6,7 +6,7 @@ import type { Etcd3 } from 'etcd3';
 export interface LiveState {
   revision: number;
   compactRevision: number;
-  /** etcd's own HashKV at `revision` under `compactRevision`. */
+  /** The hash that etcd's HashKV call returns for `revision`, when etcd is compacted at `compactRevision`. */
   hash: number;
   /** Maps each key (in hex) to `create revision/mod revision/version/lease/SHA-256 of the value`. */
   keys: Map<string, string>;
@@ -75,8 +75,9 @@ export interface Comparison {
 const DIFFERENCES_MAX = 5;
 
 /**
- * Compares a restored cluster with the recorded state of the live one. Every live lease must exist with its TTL and its keys. An additional
- * lease is accepted only if it has no keys: its expiry was not observed before the cluster was lost.
+ * Compares a restored cluster with the recorded state of the live one. Every live lease must exist with its TTL and its keys. The restored
+ * cluster may have an additional lease only if that lease has no keys. Such a lease had expired, but the backup did not observe the expiry
+ * before the cluster was lost.
  */
 export function compareStates(live: LiveState, restored: LiveState): Comparison {
   const differences: string[] = [];

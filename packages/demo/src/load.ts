@@ -20,8 +20,8 @@ const VALUE_BYTES_MAX = 1_000_000;
 const MISTAKE_PREFIX = '/registry/secrets/';
 
 /**
- * Generates a load like that of a busy Kubernetes, but heavier: puts, overwrites, deletions, transactions of many operations, range
- * deletions, leases that stay and leases that expire, values from 0 bytes to 1 MB.
+ * Generates a load like that of a busy Kubernetes cluster, but heavier. The load includes puts, overwrites, deletions, range deletions and
+ * transactions of many operations. Values range from 0 bytes to 1 MB. Some leases expire during the demo, and others do not.
  */
 export class Load {
   readonly totals: LoadTotals = { requests: 0, events: 0, bytes: 0, leases: 0, revision: 0 };
@@ -36,8 +36,8 @@ export class Load {
   }
 
   /**
-   * Writes what every run needs, independent of the random seed: the keys to be deleted by mistake, leases of both kinds, and the smallest
-   * and largest values.
+   * Writes what every run needs, independent of the random seed: the keys to be deleted by mistake, long-lived and expiring leases, and the
+   * smallest and largest values.
    */
   async foundation(): Promise<void> {
     for (const [ttlSeconds, keys] of [
@@ -47,7 +47,8 @@ export class Load {
     ] as const) {
       await this.#grant(ttlSeconds, keys);
     }
-    // This TTL outlasts the lease's puts even on a slow machine, but expires before the state of the live cluster is read.
+    // This TTL is long enough to put the lease's keys even on a slow machine. It is short enough that the lease expires before the state of
+    // the live cluster is read.
     await this.#grant(4, 10);
     await this.#grant(1800, 0);
     for (let index = 0; index < SECRETS; index++) {
@@ -104,7 +105,7 @@ export class Load {
     }
   }
 
-  /** Puts a few keys below one prefix, then removes them with one range deletion in a transaction that also puts. */
+  /** Puts a few keys under one prefix. It then removes them with one range deletion, in a transaction that also contains a put. */
   async #fillAndSweep(): Promise<void> {
     const prefix = `/jobs/${this.#sequence++}/`;
     for (let index = 0; index < 4; index++) await this.#put(`${prefix}${index}`, this.#value(60));

@@ -19,7 +19,10 @@ export interface RestoreResult {
   dataDir: string;
 }
 
-/** Restores over NATS, starts a real etcd from the result, compares it with the recorded state of the live cluster, and writes to it. */
+/**
+ * Requests a restore over NATS, and starts a real etcd from the result. It then compares that etcd with the recorded state of the live
+ * cluster, and tests a write.
+ */
 export async function restoreAndCompare(scene: {
   stage: Stage;
   narrator: Narrator;

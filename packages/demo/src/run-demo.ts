@@ -39,8 +39,8 @@ interface RecordedStates {
 }
 
 /**
- * Runs backup, loss and restore with a real etcd. Nothing is simulated for the services: they see a cluster, its loss and its return, as in
- * production.
+ * Runs backup, loss and restore with a real etcd. Nothing is simulated for the services: they back up a real cluster, which is then
+ * destroyed and restored, as in production.
  * @throws EtcdOpsError PROOF_FAILED when anything restored differs from the recorded state of the live cluster.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -212,7 +212,8 @@ async function capture(
       { en: 'Wait until all changes are captured', zh: '等待所有变更被捕获' },
       async () => {
         await meter.reached(load.totals.revision);
-        // Events do not contain lease TTLs. The watcher has to query them, which is impossible once etcd is gone.
+        // Wait until the watcher knows all lease TTLs. etcd's watch events do not contain TTLs, so the watcher has to query them while etcd
+        // is still running.
         await operator.leasesKnown(load.totals.revision);
       },
       () => `revision ${formatCount(load.totals.revision)}`,

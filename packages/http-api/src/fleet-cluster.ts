@@ -36,7 +36,7 @@ const mirrorSchema = z.object({
 });
 export type ClusterMirror = z.infer<typeof mirrorSchema>;
 
-/** The response behind the web console's page for one cluster of a fleet. */
+/** The data for the web console's page about one cluster of a fleet. */
 export const clusterDetailsSchema = z.object({
   asOf: timeSchema,
   cluster: fleetClusterSchema,

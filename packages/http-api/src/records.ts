@@ -43,7 +43,10 @@ export const auditPageSchema = z.object({
 });
 export type AuditPage = z.infer<typeof auditPageSchema>;
 
-/** The text of a search. The server keeps it for an hour under a random id, so that a URL can name the search without containing it. */
+/**
+ * The text of a search. The server keeps it for an hour under a random id, so that a URL can refer to the search without containing the
+ * text.
+ */
 export const keptTextSchema = z.strictObject({ text: z.string().max(1_000) });
 export const keptTextPathSchema = z.object({
   id: z

@@ -4,7 +4,7 @@ import { planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/brow
 import { undeleteOrderSchema } from './undelete.ts';
 
 const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
-/** A kind of object that a rollback deletes only with explicit consent, because the deletion may take data with it. */
+/** A kind of object that a rollback deletes only with explicit consent, because deleting such an object may also destroy data. */
 export type GuardedDeletion = z.infer<typeof guardedSchema>;
 
 const { select, registryPrefix } = planRequestSchema.shape;
@@ -12,7 +12,8 @@ const { release, lastChange } = rollbackRequestSchema.shape;
 
 /**
  * Request to plan a rollback, which returns the selected keys of a live cluster to their state at an earlier revision. It creates deleted
- * keys again, reverts changed ones and deletes newer ones. Fields shared with undelete are described in the schemas they come from.
+ * keys again, reverts changed ones and deletes newer ones. The fields that an undelete also has are described in the schemas of the
+ * undelete.
  */
 export const rollbackPlanRequestSchema = z.strictObject({
   select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'Use undelete to undo a deletion'),
@@ -31,7 +32,10 @@ const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = u
 const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.shape;
 const { volumes, keepCommands, keepPlan, pendingDeletions, emptyClaims, manualSteps } = undeleteSummarySchema.shape;
 
-/** The planned rollback, as shown for confirmation. Before writing, the current state is pinned in the backups so that it can be undone. */
+/**
+ * The planned rollback, as shown for confirmation. Before the rollback writes anything, the current state is pinned in the backups, so that
+ * the rollback can be undone.
+ */
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
   revision: z.int().describe('The revision to which the keys are rolled back'),

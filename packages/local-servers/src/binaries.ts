@@ -44,8 +44,8 @@ export function toolsDirectory(): string {
 
 /**
  * Finds all programs with this name below the tools directory and in PATH, one per version, oldest first. The tests' bootstrap builds etcd
- * 3.6 and 3.7, versitygw and nats only where Go is installed. These are included only with `withBuilt`, so that a test that names no
- * version does not depend on Go.
+ * 3.6 and 3.7, versitygw and nats only where Go is installed. Those builds are included only with `withBuilt`, so that a test that does not
+ * request a specific version does not depend on Go.
  */
 export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Binary[] {
   const directories = searchedDirectories(name, withBuilt);
@@ -72,7 +72,7 @@ export function findBinary(name: BinaryName, version?: string): string | undefin
   return newestBinary(name, version)?.path;
 }
 
-/** Like findBinary, with the version. */
+/** Finds a program like `findBinary`, but returns its version as well as its path. */
 export function newestBinary(name: BinaryName, version?: string): Binary | undefined {
   return findBinaries(name, { withBuilt: version !== undefined }).findLast(
     (binary) => version === undefined || matchesVersion(binary.version, version),

@@ -82,8 +82,8 @@ export class LocalEtcdMember {
   async spawn(flags: readonly string[] = []): Promise<void> {
     this.#hadData = existsSync(join(this.dataDir, 'member'));
     await mkdir(this.dataDir, { recursive: true, mode: 0o700 });
-    // Removes the ETCD_* environment variables, including ETCD_OPS_*. They are not meant for this etcd, which warns about each unknown
-    // variable.
+    // Removes the ETCD_* environment variables, including ETCD_OPS_*. They are not meant for this etcd, and etcd would warn about each
+    // variable that it does not know.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD')));
     this.#process = await spawnGuarded(this.#settings.binaryPath, [...this.#arguments(), ...flags], { env });
   }
@@ -142,7 +142,7 @@ export class LocalEtcdMember {
       '--initial-cluster-state=new',
       '--logger=zap',
       '--log-outputs=stderr',
-      // With the default cost of 10, each login takes about 50 ms of CPU time.
+      // Use the lowest bcrypt cost. With the default cost of 10, each login takes about 50 ms of CPU time.
       '--bcrypt-cost=4',
     ];
     if (!fsync && compareVersions(version, '3.5.0') >= 0) flags.push('--unsafe-no-fsync');

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 const LONG_PAUSE_MS = 500;
-/** An attempt that is faster than this does no I/O, so it can be repeated often. */
+/** An attempt that is faster than this is assumed to do no I/O, so it can be repeated often. */
 const CHEAP_ATTEMPT_MS = 0.5;
 const SHARE_OF_WAIT = 0.2;
 
@@ -16,8 +16,8 @@ export interface EventuallyOptions {
 }
 
 /**
- * Rejects, at compile time, a callback that returns either a value or `undefined`. `undefined` counts as success, so that a callback can
- * consist of assertions. Such a callback would therefore succeed when it finds nothing.
+ * Rejects, at compile time, a callback that returns either a value or `undefined`. `eventually` counts `undefined` as success, so that a
+ * callback can consist only of assertions. A callback that returns `undefined` when it finds nothing would therefore succeed by mistake.
  */
 type Decided<T> = [T] extends [void] ? unknown : undefined extends T ? 'return false instead of undefined' : unknown;
 

@@ -11,10 +11,13 @@ import { randomInt } from 'node:crypto';
 export const FIRST_PORT = 10_081;
 export const LAST_PORT = 15_999;
 
-/** Random start, so that processes try different ports. */
+/** The next port to try. The first port is random, so that different processes try different ports. */
 let next = randomInt(FIRST_PORT, LAST_PORT + 1);
 
-/** Returns `count` different free ports. While this process runs, this function gives them to no other process. */
+/**
+ * Returns `count` different free ports. The ports stay reserved until this process exits, so other processes that call this function do not
+ * get them.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let tries = 0; ports.length < count; tries++) {
@@ -29,9 +32,9 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Reserves a port across processes. Seconds may pass until its server listens, and an early client could reach another process's server. So
- * this function binds the UDP port with the same number, which no server uses. The operating system grants that port to only one process,
- * and releases it when the process exits for any reason.
+ * Reserves a port across processes. Seconds may pass until a server listens on the port. Without a reservation, another process could take
+ * the port, and an early client would reach the wrong server. To reserve the port, this function binds the UDP port with the same number,
+ * which no server uses. The operating system grants that port to only one process, and releases it when the process exits for any reason.
  */
 async function reserve(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref();

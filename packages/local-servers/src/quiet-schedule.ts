@@ -2,7 +2,7 @@ const HALF_A_DAY_MS = 12 * 3_600_000;
 const farthest = new Date(Date.now() + HALF_A_DAY_MS);
 
 /**
- * A daily schedule that runs as far from the current time as possible. With a default schedule, a test or demo would get an extra full
- * snapshot, test restore or defragmentation at certain times of day.
+ * A daily schedule whose next run is as far from the current time as possible. With a default schedule, a test or demo that runs at certain
+ * times of day would get an extra full snapshot, test restore or defragmentation.
  */
 export const QUIET_SCHEDULE = `CRON_TZ=UTC 0 ${farthest.getUTCHours()} * * *`;

@@ -8,8 +8,8 @@ import { tempDir } from './temp-dir.ts';
 
 const START_TRIES_MAX = 5;
 /**
- * Short timeouts for a single-member cluster. A single member waits up to two election timeouts before it elects itself, and has no peer
- * that could miss a heartbeat.
+ * Short timeouts for a single-member cluster. They speed up the start, because a single member waits up to two election timeouts before it
+ * elects itself. They are safe, because there is no peer that could miss a heartbeat.
  */
 const LONE_MEMBER_FLAGS = ['--heartbeat-interval=40', '--election-timeout=200'];
 
@@ -29,7 +29,10 @@ export interface StartEtcdOptions {
   /** Initial cluster token, default `etcd-ops-test`. */
   token?: string;
   extraFlags?: readonly string[];
-  /** False (the default) starts 3.5 and newer with `--unsafe-no-fsync`; older ones always fsync. */
+  /**
+   * Whether etcd syncs its writes to disk. If false (the default), etcd 3.5 and newer start with `--unsafe-no-fsync`. Older versions always
+   * sync.
+   */
   fsync?: boolean;
   tls?: EtcdTls;
   /** Default 30 s. */
@@ -92,7 +95,7 @@ export async function startEtcd(options: StartEtcdOptions = {}): Promise<LocalEt
         return describe(options, binary, members, plans, () => scratch.remove());
       } catch (error) {
         await Promise.all(members.map((member) => member.kill()));
-        // Another process took a port before etcd could bind it: choose new ones, unless the caller set them.
+        // If another process took a port before etcd could bind it, retry with new ports, unless the caller chose the ports.
         const portTaken = members.some((member) => member.log().includes('address already in use'));
         if (!portTaken || typeof options.members === 'object' || attempt === START_TRIES_MAX) throw error;
         const ours = plans.filter((plan) => plan.dataDir !== options.dataDir);

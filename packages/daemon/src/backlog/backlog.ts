@@ -5,8 +5,9 @@ import { drainBacklog, type DrainOptions } from './drain-backlog.ts';
 type Options = Omit<DrainOptions, 'wroteLast' | 'mayStore'>;
 
 /**
- * The pauses between attempts. The pause doubles, because each attempt starts nats-server. Its limit is lower after a failure, which may be
- * temporary, than after a decision not to upload, which seldom changes.
+ * The pauses between attempts to upload the backlog. The pause doubles after each attempt, because each attempt has to start nats-server.
+ * After a failure, which may be temporary, the pause grows to `afterFailure`. After a decision not to upload, which seldom changes, it
+ * grows to `afterVerdict`.
  */
 const PAUSE_MS = { first: 5_000, afterFailure: 30_000, afterVerdict: 900_000 };
 
@@ -28,16 +29,16 @@ export class Backlog {
   }
 
   /**
-   * Returns whether an attempt is due. Versions up to 0.8 left no `UnflushedMark`, so the host that was active last checks even without
-   * one.
+   * Returns whether an upload attempt is due. Normally an `UnflushedMark` must show that there may be a backlog. Versions up to 0.8 left no
+   * such mark, so the host that was active last makes an attempt even without the mark.
    */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);
   }
 
   /**
-   * Starts an upload attempt in the background, unless one is running. The attempt may wait a minute for the fencing check, and etcd may
-   * become reachable again in that time.
+   * Starts an upload attempt, unless one is running. The attempt runs in the background, because it may wait a minute for the fencing
+   * check, and etcd may become reachable again during that wait.
    */
   startDraining({ wroteLast }: { wroteLast: boolean }): void {
     if (this.#attempt !== undefined) return;

@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 
 export interface BacklogComparison {
-  /** The cluster's store is opened only if the event stream has rows that are not recorded as uploaded. */
+  /** The cluster whose backlog is compared. Its store is opened only if the event stream has rows that are not recorded as uploaded. */
   cluster: ClusterSpec;
   /** Loads the keys for encrypted deltas. */
   identities?: (() => Promise<Identities | undefined>) | undefined;

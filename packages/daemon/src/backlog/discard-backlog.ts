@@ -1,9 +1,9 @@
 /**
- * Discards a backlog (captured changes that are not yet uploaded) from a daemon's private NATS. This is the only way in which a daemon
- * gives up that event stream.
+ * Discards a backlog (captured changes that are not yet uploaded) from a daemon's private NATS. No other code in the daemon removes the
+ * event stream that holds a backlog.
  *
- * The stream may contain the only copy of writes that etcd has acknowledged. So its rows are deleted only if the backups contain the same
- * rows. In every other case, they are moved to a separate directory ("set aside").
+ * The stream may contain the only copy of writes that etcd has acknowledged. So the changes in the stream are deleted only if the backups
+ * contain the same changes. In every other case, the changes are moved to a separate directory ("set aside").
  */
 import { fleetId, isStreamMissing, positionKey, positions, removeEventStream, type Bus } from '@etcd-ops/bus';
 import { listWriters, openStore } from '@etcd-ops/core';
@@ -41,8 +41,8 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
 }
 
 /**
- * Discards the backlog if the state directory was found to be older than the repository. A host that was reverted to an old disk image may
- * have captured different rows for revisions that are already backed up, while the store was unreachable.
+ * Discards the backlog if the state directory was found to be older than the repository. This happens when a host is reverted to an old
+ * disk image. While the store was unreachable, such a host may have captured different changes for revisions that are already backed up.
  */
 export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const files = new FenceFiles(options.stateDir, options.cluster);

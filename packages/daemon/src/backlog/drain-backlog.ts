@@ -15,15 +15,15 @@ export interface DrainOptions extends DiscardOptions {
   /** Whether this host was the last to write to the repository. If not, the backlog is first compared with the backups. */
   wroteLast: boolean;
   /**
-   * Whether the backlog may be uploaded. If false, it is only discarded when the backups have replaced it, and is otherwise left for the
-   * daemon that is about to become active on this host.
+   * Whether the backlog may be uploaded. If false, the backlog is discarded if the backups already have its revisions. Otherwise it is left
+   * for the daemon that is about to become active on this host.
    */
   mayStore: boolean;
   signal: AbortSignal;
 }
 
 /**
- * Uploads the backlog in the private NATS while no daemon is running on it. This does not need etcd, and does not change the writer
+ * Uploads the backlog in the private NATS while no daemon is using that NATS. This does not need etcd, and does not change the writer
  * records. Returns whether the backlog is empty afterwards.
  * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
  */
@@ -59,7 +59,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
 }
 
 export interface Evidence {
-  /** Whether the writer record with the backlog's writer id names this host. */
+  /** Whether this host captured the backlog itself, according to the writer record with the backlog's writer id. */
   isSameHost: boolean;
   isOtherActive: boolean;
   /** How this host's etcd compares with the end of the backups. */
@@ -67,9 +67,9 @@ export interface Evidence {
 }
 
 /**
- * Returns whether a host may upload its backlog although another host has written to the repository since. A cloned host that started while
- * the store was unreachable may have captured the backlog from its own etcd. So the backlog may become the newest state of the backups only
- * if no daemon can capture those revisions again.
+ * Returns whether a host may upload its backlog although another host has written to the repository in the meantime. The risk is a cloned
+ * host: if it started while the store was unreachable, it may have captured the backlog from its own copy of etcd. So a backlog may extend
+ * the newest backups only as a last resort, when no daemon can capture those revisions from etcd again.
  */
 export function mayAdd(verdict: BacklogVerdict, { isSameHost, isOtherActive, etcd }: Evidence): boolean {
   if (!isSameHost) return false;

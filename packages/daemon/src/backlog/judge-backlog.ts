@@ -46,7 +46,10 @@ export async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
   }
 }
 
-/** Returns whether the backups have replaced the backlog, so that uploading it could only duplicate or contradict them. */
+/**
+ * Returns whether the backups already have the revisions of the backlog, so that uploading the backlog could only duplicate or contradict
+ * the backups.
+ */
 export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
   return verdict === 'covered' || verdict === 'contradicts';
 }

@@ -3,14 +3,18 @@ import { isEtcdOpsError, stretched, withTimeout } from '@etcd-ops/core';
 import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
-/** How long to wait for the connection. This is usually enough for the first pages to show the running clusters. */
+/**
+ * How long to wait for the second NATS connection. This is usually enough for the console to show the running clusters from its first
+ * request on.
+ */
 const WAIT_MS = 10_000;
 
 /**
- * Sets `fleet.writer`, the web console's second NATS connection. It has its own NATS user and carries the requests to live etcd clusters.
- * Waits at most `WAIT_MS` and then lets it connect in the background, because the console can show backups without it.
- * @throws what `connecting` throws meanwhile: CONFIG_INVALID for a wrong setting.
- * @returns `failure`, which never resolves and rejects when `connecting` fails later.
+ * Sets `fleet.writer`, the web console's second NATS connection. This connection has its own NATS user, and carries the requests to live
+ * etcd clusters. The function waits at most `WAIT_MS` for the connection, which then continues to connect in the background. The console
+ * can show backups without this connection.
+ * @throws the error of `connecting` during the wait, such as CONFIG_INVALID for a wrong setting.
+ * @returns `failure`, a promise that never resolves, and that rejects if `connecting` fails after the wait.
  */
 export async function addWriter(
   fleet: Pick<FleetConnection, 'writer'>,

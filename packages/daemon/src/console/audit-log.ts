@@ -14,7 +14,9 @@ export interface AuditLogOptions {
 /** Repeats of the same read are recorded only once within this time, because a page reloads its value every few seconds. */
 const REPEATED_MS = 600_000;
 const REMEMBERED_READS_MAX = 1_000;
-/** Matches read-only actions. The search in values (`/value-keys`) is one too: it uses POST only to keep the search text out of URLs. */
+/**
+ * Matches read-only actions. The search in values (`/value-keys`) is read-only too. It uses POST only to keep the search text out of URLs.
+ */
 const READS = /^GET |\/value-keys$/;
 
 /**
@@ -45,8 +47,8 @@ export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
 }
 
 /**
- * Keeps anonymous refusals out of the audit stream, where a flood of them would evict users' actions. Failed sign-ins are kept, because
- * they are rate-limited.
+ * Returns whether an audit line is stored in the audit stream. Refused anonymous requests are not stored, because a flood of them would
+ * evict users' actions from the stream. Failed sign-ins are stored, because they are rate-limited.
  */
 function isStored({ user, outcome }: AuditLine): boolean {
   return user !== undefined || outcome === 'SIGN_IN_REFUSED';

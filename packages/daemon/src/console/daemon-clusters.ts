@@ -9,7 +9,8 @@ import { UsageError } from '@etcd-ops/texts';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
 /**
- * The console's permissions in a daemon's clusters, and the flags of the commands that its pages suggest. The command line provides both.
+ * What the console may do in a daemon's clusters, and which flags to put into the commands that the console suggests. The CLI supplies this
+ * object.
  */
 export interface ClusterAccess {
   /** Whether the pages may write to a cluster. */
@@ -24,7 +25,10 @@ export interface ClusterAccess {
 
 export interface DaemonClustersOptions extends ClusterAccess {
   bus: Bus;
-  /** Returns a cluster's spec. It decides where certificates and passwords are sent, so it must come from a daemon of the same OS user. */
+  /**
+   * Returns a cluster's spec (its configuration). The spec decides where certificates and passwords are sent, so it must come from a daemon
+   * that runs as the same OS user.
+   */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
   /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */
   reaches: (cluster: string) => boolean;

@@ -27,14 +27,14 @@ import { openSignIn } from './open-sign-in.ts';
 
 /** Implements `etcd-ops service gateway`, which serves the console of a fleet to signed-in users. Never returns. */
 export async function runGateway(): Promise<never> {
-  // By default, V8 lets the heap double between two garbage collections. With lists of a thousand clusters, that costs 20 MB within
-  // seconds.
+  // Limit the growth of the heap. By default, V8 lets the heap double between two garbage collections. When the gateway lists a thousand
+  // clusters, that default costs 20 MB within seconds.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({
     name: 'gateway',
     settings: gatewaySettings,
     create: createGatewayService,
-    // The gateway's NATS user can see clusters only through restorers.
+    // The gateway's NATS user may not read the cluster specs. It gets all information about clusters from the restorer service.
     readsClusters: false,
   });
 }
@@ -70,7 +70,8 @@ function createGatewayService(
           onCertificateFailure: (error) =>
             logger.warn({ error }, 'Could not use the renewed certificate of the console; the old one stays in use'),
         });
-      // Some roles are limited to clusters with certain labels. Only the restorer service can supply those labels, so wait for it.
+      // Wait for the restorer service. Some console roles are limited to clusters with certain labels, and only that service can supply the
+      // labels.
       const onRetry = ({ error }: { error: unknown }): void =>
         logger.warn({ error }, 'The console waits for a restorer');
       const gateway = opened.use(await retry(create, { signal, onRetry }));

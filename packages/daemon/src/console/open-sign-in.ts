@@ -41,7 +41,8 @@ async function openEnded(bus: Bus): Promise<BusEndedSessions> {
   try {
     return await BusEndedSessions.open(bus);
   } catch {
-    // The NATS bucket for users does not exist yet. Try to create it, which fails if this is the gateway's restricted NATS user.
+    // The NATS bucket for users does not exist yet. Try to create the bucket. This fails for the gateway's NATS user, which is not allowed
+    // to create buckets.
     try {
       await ensureConsoleTopology(bus, await readReplicas(bus));
     } catch (cause) {

@@ -14,13 +14,19 @@ export interface BesideDaemonOptions {
   writeClusters: readonly string[] | undefined;
   port: number;
   accessFile: string | undefined;
-  /** Called with the console's URL. Without sign-in that link works once, so `another` has the flags for `etcd-ops ui` to get a new one. */
+  /**
+   * Called with the console's URL. If the console has no sign-in, the URL works only once. `another` then has the flags with which
+   * `etcd-ops ui` prints a new URL.
+   */
   onServed: (link: string, another: string[] | undefined) => void;
   onFailure: (error: unknown) => void;
   signal: AbortSignal;
 }
 
-/** Timeout for connecting to NATS and for the first list of clusters, which comes from a restorer that is still starting. */
+/**
+ * Timeout for connecting to NATS and for getting the first list of clusters. The list comes from the restorer service, which may still be
+ * starting.
+ */
 const START_MS = 60_000;
 
 /** Serves the console in the daemon's process, until the signal is aborted. */

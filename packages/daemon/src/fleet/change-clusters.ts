@@ -23,7 +23,7 @@ export interface ChangeOptions {
   /** Whether an unreachable etcd is an error instead of a warning. */
   check: boolean;
   dryRun: boolean;
-  /** The revision that the spec must still have. */
+  /** The revision that the spec must still have in NATS. Otherwise the change is refused. */
   revision?: number;
 }
 
@@ -101,7 +101,7 @@ async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<vo
     requireNoLoss(plan);
     requireNatsRoom(plan);
   } catch (error) {
-    // A NATS user with read-only permissions can still do a dry run.
+    // Skip the storage check if it is not permitted, so that a NATS user with read-only permissions can still do a dry run.
     if (!isNotPermitted(error)) throw error;
   }
 }
@@ -135,7 +135,8 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    // A change of `takeOver` alone needs no warning, because it lifts one fence and is not needed after the failover.
+    // Do not warn that the cluster's file will overwrite the edit if only `takeOver` changes. That field lifts one fence, and is not needed
+    // after the failover.
     ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
@@ -185,8 +186,8 @@ export async function removeCluster(
 }
 
 /**
- * Finds a cluster that has a repository in one of the fleet's stores but is not registered. Removing it resolves the problem
- * `cluster-forgotten`.
+ * Finds a cluster that has a repository in one of the fleet's stores but is not registered. Removing such a cluster with `cluster remove`
+ * resolves the problem `cluster-forgotten`.
  */
 async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];

@@ -3,7 +3,10 @@ import type { Fleet } from './fleet-file.ts';
 
 type Settings = Fleet['settings'];
 
-/** Returns the names of changed settings that need a restart of `up`; flags take precedence over the file. */
+/**
+ * Returns the names of the settings that have changed in the file, and that need a restart of `up`. Settings that a flag overrides are not
+ * listed.
+ */
 export function changedSettings(running: Settings, found: Settings, givenByFlag: readonly string[] = []): string[] {
   const names = new Set([...Object.keys(running), ...Object.keys(found)]);
   return [...names]

@@ -41,7 +41,7 @@ export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolea
     ];
   } catch (error) {
     if (check) throw error;
-    // Certificates and passwords may exist only on the hosts of the services.
+    // Only warn, because the certificates and passwords may exist only on the hosts of the services.
     return [
       {
         en: `etcd cannot be backed up from this host: ${describeError(error)}`,

@@ -23,7 +23,10 @@ export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
   return await connectBus({ ...access, name: 'etcd-ops cluster', inboxPrefix: inboxPrefix(role) });
 }
 
-/** Finds the local daemon's state directory. It is named `up` for `etcd-ops up`, and after the cluster for `etcd-ops snapshot`. */
+/**
+ * Finds the local daemon's state directory. For `etcd-ops up`, the directory is named `up`. For `etcd-ops snapshot`, it has the name of the
+ * cluster.
+ */
 export async function daemonDirectory(options: FleetBusOptions): Promise<string> {
   const { stateDir, storageProvider, bucket, clusterName } = options;
   if (stateDir !== undefined) return stateDir;

@@ -1,8 +1,8 @@
 import { type PresetName, RECOMMENDED } from '@etcd-ops/texts/parse';
 
 /**
- * The defaults for the clusters of a fleet. The scheduler requests a full snapshot as soon as the deltas would make a restore slow, so this
- * schedule only limits the age of the newest full snapshot. The scheduler spreads the snapshots of a fleet over time.
+ * The defaults for the clusters of a fleet. The scheduler requests a full snapshot as soon as the deltas would make a restore slow, so the
+ * daily schedule only limits the age of the newest full snapshot. The scheduler spreads the snapshots of a fleet over time.
  */
 const FLEET_DEFAULTS: Record<string, unknown> = { version: 1, snapshots: { schedule: '@daily' } };
 

@@ -29,7 +29,7 @@ const CORRECT = {
   en: 'Correct the value; docs/operations/fleet.md shows a complete example.',
   zh: '请更正该值；完整示例见 docs/zh/operations/fleet.md。',
 };
-/** `managedBy` is set by the program that registers a cluster, not by its file. */
+/** The schema of a cluster in a fleet file. It omits `managedBy`, which only the program that registers a cluster may set. */
 const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkClusterSpec);
 
 export interface Fleet {
@@ -265,7 +265,7 @@ class FleetReader {
     });
   }
 
-  /** Reports a wrong line in `defaults` once, not for every cluster. */
+  /** Adds a problem unless it is already listed. A mistake in `defaults` is then reported once, and not for every cluster. */
   #add(path: Path, problem: LocalizedText, remedy: LocalizedText): void {
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
@@ -276,7 +276,7 @@ class FleetReader {
     this.#problems.push(found);
   }
 
-  /** Finds the source of a value: the cluster itself, or the defaults. */
+  /** Finds where in the file a value was written: in the cluster's own entry, or in `defaults`. */
   #whereWritten(
     path: Path,
     prefix: Path,

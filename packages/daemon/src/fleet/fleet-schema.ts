@@ -17,7 +17,10 @@ export const fleetFileSchema = z.strictObject({
   restoreRoots: z.array(pathSchema).max(64).exactOptional(),
   /** Key files that decrypt backups for this daemon's restores and test restores. */
   identityFiles: z.array(pathSchema).max(64).exactOptional(),
-  /** The same as `--identity-command`. It is never a setting of a cluster, because other users can change a cluster's configuration. */
+  /**
+   * A program that prints decryption keys, as with `--identity-command`. It cannot be set per cluster, because other users can change a
+   * cluster's configuration, and could then run a program on this host.
+   */
   identityCommand: z.string().min(1).max(4096).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),

@@ -21,7 +21,7 @@ export interface RebuildOptions extends NatsOptions, OpsOptions {
   /** `--this-store`: back the clusters up to the store that is being read, instead of the store named in their saved specs. */
   thisStore: boolean;
   dryRun: boolean;
-  /** This applies only to new streams. The default is the fleet's current number of replicas. */
+  /** The number of replicas for new streams. The default is the fleet's current number of replicas. */
   replicas?: number;
 }
 
@@ -39,8 +39,8 @@ export interface RebuildStep {
 }
 
 /**
- * Plans `fleet rebuild`, which registers clusters again after NATS has lost its data. Each cluster's spec is also saved beside its backups;
- * `found` has those specs and their store. Unless it is a dry run, the missing NATS streams and buckets are created first.
+ * Plans `fleet rebuild`, which registers clusters again after NATS has lost its data. Each cluster's spec is also saved beside its backups,
+ * and `found` has those saved specs and their store. Except in a dry run, the missing NATS streams and buckets are created first.
  */
 export async function planFleetRebuild(
   bus: Bus,

@@ -6,8 +6,8 @@ import type { SpecFault } from '../run/spec-faults.ts';
 import { type Path, valueAt, withValueAt } from './value-paths.ts';
 
 /**
- * Parses the `bucket` of every store in a hand-written cluster spec. Users may write a whole location there, such as `s3://bucket/folder`
- * or `~/backups`, which is split into provider, bucket and prefix. Invalid locations are returned as `faults`.
+ * Parses the `bucket` of every store in a hand-written cluster spec. Users may write a whole location in that field, such as
+ * `s3://bucket/folder` or `~/backups`. The location is split into provider, bucket and prefix. Invalid locations are returned as `faults`.
  */
 export function withPlaces(written: unknown, directory: string): { value: unknown; faults: SpecFault[] } {
   const faults: SpecFault[] = [];

@@ -16,7 +16,10 @@ import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
 import { withPlaces } from './written-places.ts';
 import { PATH_FIELDS } from './resolve-spec.ts';
 
-/** These fields are not normalised. Labels and notifications are free text, and `clusters` and `defaults` are parsed per cluster. */
+/**
+ * Matches the fields that are not normalised. Labels and notifications are free text, and `clusters` and `defaults` are parsed separately
+ * for each cluster.
+ */
 const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
 /** Maximum passes of validating and converting. One conversion, such as that of `provider`, can reveal further fields to convert. */
 const ROUNDS_MAX = 4;
@@ -31,7 +34,7 @@ export function readWrittenSpec(
   { directory, isNew }: { directory: string; isNew: boolean },
 ): ReadSpec {
   const places = withPlaces(written, directory);
-  // Existing clusters keep their names, even if only earlier versions allowed them.
+  // Validate only the name of a new cluster. An existing cluster keeps its name, even if only earlier versions allowed that name.
   const { value, faults: others } = coerceSettings(schema, places.value, isNew ? { name: parseName } : {});
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);

@@ -12,7 +12,10 @@ import {
 } from '@kubernetes/client-node';
 import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
 
-/** A few attempts are enough, because a conflict means that another process has stored the secret, which the next read finds. */
+/**
+ * The maximum number of attempts to read or store a secret. A few are enough: a conflict means that another process has stored the secret,
+ * so the next read finds it.
+ */
 const ATTEMPTS_MAX = 3;
 /** The address that the Kubernetes client uses if it finds no configuration (`loadFromDefault`). */
 const NO_CONFIGURATION = 'http://localhost:8080';
@@ -73,9 +76,9 @@ function noCluster(message: { en: string; zh: string }): UsageError {
 }
 
 /**
- * Reads a secret, or stores a new one. It writes with server-side apply, because RBAC can restrict that to specific names, which is
- * impossible for a POST. Each writer uses its own field manager, so the second of two writers fails with a conflict instead of replacing a
- * secret that is in use.
+ * Reads a secret, or stores a new one. It writes with server-side apply instead of a POST, because RBAC can restrict an apply to specific
+ * Secret names, but cannot restrict a POST in this way. Each writer uses its own field manager, so the second of two writers fails with a
+ * conflict instead of replacing a secret that is in use.
  */
 async function readOrStore(
   api: CoreV1Api,

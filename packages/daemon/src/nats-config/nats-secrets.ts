@@ -18,7 +18,10 @@ export interface NatsSecrets {
   keep(wanted: WantedSecret): Promise<string>;
   /** Returns the secret's folder or Kubernetes Secret, for messages. */
   placeOf(owner: string): string;
-  /** Explains an error of `keep` that only means a missing volume or RBAC rule for this owner. Returns undefined for other errors. */
+  /**
+   * Returns an explanation if an error from `keep` only means that this owner's volume or RBAC rule is missing. Returns undefined for other
+   * errors.
+   */
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 

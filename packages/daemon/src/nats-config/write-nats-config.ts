@@ -23,7 +23,7 @@ export interface NatsConfigOptions {
   auth: 'password' | 'nkey';
   node?: string[];
   routePassword?: boolean;
-  /** Default: true. */
+  /** Whether the NATS nodes use route pooling. The default is true. */
   routePool?: boolean;
   rotate?: string[];
   storeDir: string;

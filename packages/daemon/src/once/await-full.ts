@@ -8,8 +8,8 @@ const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
 /**
- * A snapshot fails with CLUSTER_FORKED when etcd's history no longer continues the backups, for example after a restore. The watcher then
- * gets this long to begin a new timeline and request a snapshot itself.
+ * How long to wait for the watcher to begin a new timeline and request a snapshot itself, after a snapshot has failed with CLUSTER_FORKED.
+ * That error means that etcd's history no longer continues the backups, for example after a restore.
  */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;
@@ -62,9 +62,10 @@ export async function awaitFull(
     if (done !== undefined && done.taskId !== before?.taskId) {
       if (done.ok && reaches(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
-      // The watcher also detects the diverged history, begins a new timeline, and requests a full snapshot for it.
+      // Keep waiting after this failure. The watcher also detects the diverged history, begins a new timeline, and requests a full snapshot
+      // for the new timeline.
       if (failure?.code === 'CLUSTER_FORKED') {
-        // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
+        // If the watcher requests no snapshot in time, this function requests the snapshot itself, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);
         const isOverdue = monotonicMs(clock) - failedMs > FORK_GRACE_MS;
         forked.set(done.taskId, isOverdue ? Infinity : failedMs);
@@ -90,8 +91,9 @@ export async function awaitFull(
 }
 
 /**
- * Returns whether the failure belongs to a different snapshot task, so that this request may still succeed. A missing repository blocks
- * only the snapshots that the services request themselves, and a recovery may use more disk space than those snapshots.
+ * Returns whether the failure must belong to a routine snapshot that the services requested themselves, so that the user's request may
+ * still succeed. Two failures affect only routine snapshots. One is a missing repository. The other is a lack of disk space, because a
+ * snapshot for a recovery may use more of the disk.
  */
 function sparesRequest({ code, facts }: EtcdOpsError): boolean {
   return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');

@@ -20,9 +20,9 @@ export interface BackupFirstOptions extends NatsOptions, OpsOptions {
 }
 
 /**
- * Takes the safety snapshot before a command changes the cluster: through a fleet's services, this host's daemon, or else directly.
- * `wanted` may restrict it to healthy members, or allow a stale snapshot from a cluster without a quorum. In the result, `captured` is the
- * last revision that deltas have stored.
+ * Takes the safety snapshot before a command changes the cluster. The snapshot is taken by a fleet's services, by this host's daemon, or
+ * else by this process. `wanted` may restrict the snapshot to healthy members, or allow a stale snapshot from a cluster without a quorum.
+ * In the result, `captured` is the last revision that is backed up in deltas.
  * @throws EtcdOpsError as `runOnce`; BUS_* of a fleet.
  */
 export async function backupFirst(
@@ -51,7 +51,7 @@ export async function backupFirst(
       const captured = await storedByServices(bus, cluster, full.revision, signal);
       return { ...full, captured };
     }
-    // The backup logs nothing, because that would hide the command's steps. A failure is thrown with its cause.
+    // Silence the log of the backup, because its lines would bury the steps that the command prints. A failure is thrown with its cause.
     const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
     const once: OnceOptions = { stateDir, progress, signal, cluster, nats: undefined, logger };
     try {
@@ -59,7 +59,8 @@ export async function backupFirst(
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
     } catch (thrown) {
       const error = firstFailure(thrown);
-      // A stale snapshot must be in the repository, because the last state of a cluster without a quorum is restored from there.
+      // Never fall back to a local directory for a stale snapshot. A cluster without a quorum is later restored from the repository, so its
+      // last state must be there.
       if (isStale || !isEtcdOpsError(error, 'REPOSITORY_IN_USE')) throw error;
       return await keepLocally(withEndpoints(once, healthyEndpoints), options);
     }
@@ -68,7 +69,10 @@ export async function backupFirst(
   }
 }
 
-/** Takes a full snapshot through this host's daemon, alongside another host's daemon (`runAsGuest`), or without any daemon. */
+/**
+ * Takes a full snapshot on this host. If a daemon runs on this host, that daemon takes the snapshot. Otherwise this process takes it, with
+ * `runAsGuest` if another host's daemon is writing to the repository.
+ */
 export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonly string[]): Promise<LastDone> {
   const { cluster, stateDir } = once;
   const isLeftToDaemon = healthyEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;

@@ -12,7 +12,8 @@ import { runOnce, type OnceOptions } from './run-once.ts';
  */
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
-  // The uploader also compares the members, but it hashes only small databases, and can use only the endpoints that it was given.
+  // Compare the members here, although the uploader also compares them. The uploader hashes only small databases, and can use only the
+  // endpoints that it was given.
   const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (majority === undefined) return await runOnce(options);
   logger.warn(
@@ -23,7 +24,8 @@ export async function runOnceFromMajority(options: OnceOptions): Promise<LastDon
 }
 
 /**
- * Takes one full snapshot from these endpoints. It runs with its own state directory, because a fleet or daemon might choose any member.
+ * Takes one full snapshot from the given endpoints. The snapshot runs in this process with a separate state directory, because a running
+ * fleet or daemon might choose any member.
  */
 export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<LastDone> {
   const { cluster, signal } = options;
@@ -37,8 +39,8 @@ export async function runOnceFrom(endpoints: readonly string[], options: OnceOpt
 }
 
 /**
- * Saves the cluster's settings in the repository again, because the snapshot has saved them with only the chosen endpoints. A failure does
- * no lasting harm, since the next full snapshot also saves the settings.
+ * Saves the cluster's settings in the repository again, with all endpoints. The snapshot has just saved the settings with only the
+ * endpoints that were chosen for it. A failure does no lasting harm, since the next full snapshot also saves the settings.
  */
 async function recordAllEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
   await using store = await openStore(cluster.store);

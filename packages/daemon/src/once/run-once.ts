@@ -61,8 +61,8 @@ export interface OnceOptions {
 /**
  * Implements `snapshot --once`. Takes one full snapshot, and uploads the changes since the last backup as deltas, so that no revision
  * between two runs is lost. If a daemon is using the state directory, the snapshot is requested from that daemon. Otherwise the services
- * start in this process.
- * With `--allow-stale`, the daemon is bypassed, because it does not have that setting and its endpoints may be the failed members.
+ * start in this process. With `--allow-stale`, the services always start in this process. A running daemon does not have that setting, and
+ * its endpoints may lead to the failed members.
  * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, or the error with which the snapshot failed.
  */
 export async function runOnce(options: OnceOptions): Promise<LastDone> {
@@ -83,8 +83,8 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
 }
 
 /**
- * Takes one full snapshot while a daemon or fleet that this host cannot contact is backing up the cluster. It captures no changes, and does
- * not use the state directory, which may belong to a standby.
+ * Takes one full snapshot of a cluster that another daemon or fleet is already backing up. It is used when this host cannot contact that
+ * daemon or fleet. This function captures no changes. It does not use the usual state directory, which may belong to a standby.
  * @throws EtcdOpsError as `runOnce`; REPOSITORY_IN_USE when it cannot be verified that the snapshot continues the stored history.
  */
 export async function runAsGuest(options: OnceOptions): Promise<LastDone> {
@@ -108,7 +108,8 @@ async function startOrFind(options: OnceOptions, services: ServiceSet): Promise<
     try {
       return await startServices(options, services);
     } catch (error) {
-      // Another process locked the directory first, and has not published its address yet.
+      // Retry if another process locked the state directory first, but has not yet written the address of its NATS server to that
+      // directory.
       if (!isEtcdOpsError(error, 'STATE_DIR_LOCKED') || performance.now() > deadline) throw error;
       await delay(POLL_MS, undefined, { signal }).catch(() => {
         throw error;
@@ -164,7 +165,8 @@ async function runAlone(
   using _ = followProgress(bus, cluster.name, options.progress);
   const work = async (): Promise<LastDone> => {
     const isFirst = services === 'capture' && (await hasNoFull(cluster));
-    // Capture the deltas first, because etcd may compact revisions that only the full snapshot contains before the next run.
+    // Capture and upload the deltas before taking the full snapshot. Otherwise some revisions would be only in the full snapshot, and etcd
+    // might compact them before the next run can capture them as deltas.
     if (services === 'capture' && !isFirst && (await caughtUp(bus, cluster.name, head!, options))) {
       const reason = (await flushEvents(bus, cluster.name))?.reason;
       if (reason !== undefined) {
@@ -190,8 +192,8 @@ async function runAlone(
 }
 
 /**
- * Returns a function that requests the snapshot. For a cluster's first backup it waits, because the watcher requests that snapshot itself
- * and a second request would create a duplicate.
+ * Returns a function that requests the snapshot. For a cluster's first backup, the returned function makes no request during a grace
+ * period. The watcher requests the first snapshot itself, so a second request would create a duplicate.
  */
 function askUnlessFirst(bus: Bus, cluster: string, isFirst: boolean): () => Promise<string> {
   const startedMs = performance.now();
@@ -257,7 +259,10 @@ function fullDone(
   );
 }
 
-/** Waits until everything up to `revision` is in the event stream. The next run captures what is missing after the timeout. */
+/**
+ * Waits until all changes up to `revision` are in the event stream, and returns false after a timeout. The next run then captures the
+ * missing changes.
+ */
 async function caughtUp(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
   const signal = AbortSignal.any([options.signal, responseTimeout(CATCH_UP_TIMEOUT_MS)]);
   if (await isCaptured(bus, { cluster, revision }, signal)) return true;
@@ -269,9 +274,9 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
 }
 
 /**
- * Marks the writer record as ended after a single backup without deltas. The uploader writes a record that is valid for a few minutes, and
- * a daemon's watcher normally maintains it. No watcher runs here, so the record would block the next backup from another host or container
- * until it expires.
+ * Marks the writer record as ended after a single backup without deltas. The uploader writes a writer record that is valid for a few
+ * minutes. In a daemon, the watcher renews and ends that record, but no watcher runs here. Unless it is ended, the record blocks the next
+ * backup from another host or container until it expires.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
   const signal = responseTimeout(LEAVE_TIMEOUT_MS);
@@ -283,9 +288,10 @@ async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, 
 }
 
 /**
- * Checks that the given endpoints belong to the cluster that the running daemon backs up, because the daemon takes the snapshot from its
- * own endpoints. Two clusters may have the same ID, so the check also reads from both in turn: within one cluster, the revision never
- * decreases. If a cluster is unreachable, the check is skipped and the daemon reports the error.
+ * Checks that the given endpoints belong to the cluster that the running daemon backs up. The check is needed because the daemon takes the
+ * snapshot from its own endpoints. Two clusters may have the same ID, so the check also reads the revision alternately from both sets of
+ * endpoints. If they are one cluster, the revision never decreases from one read to the next. If either set of endpoints is unreachable,
+ * the check is skipped, and the daemon reports the error.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER.
  */
 async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSignal): Promise<void> {

@@ -12,9 +12,9 @@ const POLL_MS = 5_000;
 const REVIEW_PERIOD_MS = 30_000;
 
 /**
- * Regularly reviews whether this process must stay fenced, until the signal is aborted. While two hosts have diverged histories, a second
- * set of services backs up the fenced host's etcd to a separate directory. So neither host loses changes before an operator chooses one of
- * them.
+ * Regularly checks whether this process must stay fenced (barred from writing to the repository), until the signal is aborted. While two
+ * hosts have diverged histories, a second set of services backs up the fenced host's etcd to a separate directory. So neither host loses
+ * changes before an operator chooses one of the two histories.
  */
 export async function attendFences(
   clusters: () => readonly ClusterSpec[],

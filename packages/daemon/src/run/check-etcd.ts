@@ -3,14 +3,18 @@ import { firstFailure, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core'
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
-/** This timeout is long enough for a busy etcd, and short enough that a daemon still starts promptly while etcd is down. */
+/**
+ * The maximum timeout for checking etcd. It is long enough for a busy etcd, and short enough that a daemon still starts promptly while etcd
+ * is down.
+ */
 export const POLL_TIMEOUT_MS_MAX = 5_000;
-/** Backups are impossible without these calls. */
+/** The etcd calls without which backups are impossible. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
 
 /**
- * Checks etcd once before a daemon starts, so that the user immediately sees wrong certificates, passwords, permissions, or endpoints of
- * two clusters. Temporary faults (etcd is not up yet, or has no leader) are returned, not thrown, because a daemon waits for them.
+ * Checks etcd once before a daemon starts, so that the user immediately sees configuration mistakes. Examples are a wrong certificate or
+ * password, a missing permission, and endpoints that belong to two different clusters. Temporary faults (etcd is not up yet, or has no
+ * leader) are returned, not thrown, because a daemon waits for them.
  * @throws EtcdOpsError ETCD_* or CONFIG_INVALID for faults that waiting cannot resolve.
  */
 export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undefined> {
@@ -24,7 +28,8 @@ export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undef
     for (const { calls, error } of await cluster.checkRights()) {
       if (calls.some((call) => NEEDED_CALLS.includes(call))) throw error;
     }
-    // Only the watch needs the whole key space. A snapshot passes unchanged through a proxy that shows only part of it.
+    // Check for a proxy that exposes only part of the key space, but only if deltas are on. Such a proxy limits what the watch sees, but
+    // passes a snapshot through unchanged.
     if (spec.snapshots.deltaPeriodMs > 0) await (await cluster.pickForWatch()).requireWholeKeySpace();
     await cluster.pickForSnapshot();
     return undefined;

@@ -48,8 +48,8 @@ const FULL_DISK_WAIT_MS = 3_000;
 const MEMBER_POLL_MS = { min: 10_000, each: 500 };
 
 /**
- * Evaluates a daemon's health and sends alerts for as long as the process lives: on standby, while it backs up, and while its private NATS
- * is down. With an external NATS it sends none, because the scheduler service does that, as in a fleet.
+ * Evaluates a daemon's health and sends alerts for as long as the process lives. This includes the time as a standby, and the time while
+ * the private NATS is down. With an external NATS, this class sends no alerts, because the scheduler service sends them, as in a fleet.
  */
 export class DaemonMonitor implements AsyncDisposable {
   /** The cached writer records and the fence files, which the standby election uses too. Undefined without a `cluster`. */
@@ -138,7 +138,8 @@ export class DaemonMonitor implements AsyncDisposable {
   async startDaemon(options: DaemonOptions): Promise<Daemon> {
     const monitoring: Monitoring = { reach: this.#options.reach, monitor: this.#running && this.#monitor };
     const daemon = await startLastingDaemon({ ...options, monitoring }).catch((error: unknown) => {
-      // Alert only on NATS and disk errors. Other startup errors are usage mistakes, such as a second daemon on one state directory.
+      // Alert only on NATS and disk errors. Other startup errors are usage mistakes, such as starting a second daemon with the same state
+      // directory.
       if (isEtcdOpsError(error) && /^(?:BUS|DISK)_/.test(error.code)) this.#failure = error;
       throw error;
     });

@@ -30,13 +30,16 @@ interface Entry extends RegisteredDaemon {
 }
 
 /**
- * The record that a daemon keeps in its state directory. Commands read it when they cannot query the daemon, because it is a standby, hangs
- * or has stopped.
+ * The record that a daemon keeps in its state directory. Commands read this record when the daemon cannot be queried, which is the case if
+ * the daemon is a standby, hangs or has stopped.
  */
 export interface DaemonRecord extends RegisteredDaemon {
   /** The cluster specs with which the daemon started. Another version may have written them, so readers must validate them. */
   clusters: unknown[];
-  /** Whether the process has exited. It is false if the process is in another container, where this cannot be checked. */
+  /**
+   * Whether the process has exited. The value is false for a process in another container, because that process cannot be checked from
+   * here.
+   */
   hasEnded: boolean;
   /** Whether this host's standby has exited, or has not started since the last boot. */
   isDeadStandby: boolean;
@@ -48,7 +51,8 @@ const RECORD = 'daemon.json';
 
 /**
  * Writes two files by which CLI commands find this daemon without flags: `<pid>.json` in the user's XDG state folder, and daemon.json in
- * the state directory. Both outlast the process, because a daemon is often stopped for a repair. Write errors are ignored.
+ * the state directory. Both files remain after the process exits, because a daemon is often stopped for a repair, and the repair commands
+ * need its settings. Write errors are ignored.
  */
 export function registerDaemon(
   daemon: Omit<RegisteredDaemon, 'pid'> & { clusters: readonly ClusterSpec[]; isStandby?: boolean },
@@ -100,7 +104,7 @@ export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
   const hasEnded = entry.place === placeOfPids() && !isRunning(entry);
-  // `place` begins with the boot ID.
+  // `place` begins with the boot ID, so a different beginning means that the host has rebooted since the record was written.
   const isDeadStandby =
     entry.standbyOn === hostname() && (hasEnded || !placeOfPids().startsWith(entry.place.split(' ')[0]!));
   const isLiveStandby = entry.standbyOn !== undefined && isRunning(entry);
@@ -108,7 +112,8 @@ export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
 }
 
 /**
- * Returns the directory in which daemons register, following the XDG Base Directory Specification. A missing home directory is not created.
+ * Returns the directory in which daemons register, following the XDG Base Directory Specification. If the user's home directory does not
+ * exist, it is not created.
  */
 function registerDirectory({ XDG_STATE_HOME: state, HOME: home }: Environment): string | undefined {
   if (state !== undefined && isAbsolute(state)) return join(state, 'etcd-ops', 'daemons');

@@ -47,7 +47,7 @@ export class DiskObserver {
     if (cluster !== undefined && disk?.reserveBytes !== 0 && monotonicMs() >= this.#sizeDueMs) {
       this.noteDatabase(cluster.name, await readDatabaseBytes(cluster, signal));
     }
-    // Poll in the background, so that an unresponsive member does not delay the other findings.
+    // Poll in the background, so that an unresponsive member does not delay the report of other problems.
     if (cluster !== undefined && disk !== undefined) void this.#pollMembers(cluster, disk, signal);
     const ofMembers = this.#ofMembers;
     const problems = [...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())), ...(ofMembers?.problems ?? [])];

@@ -5,8 +5,9 @@ import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
  * Returns a function that marks problems as expected while the daemon is waiting for permission to write (`WriterWait`). After a long power
- * failure, the backups are already late at startup, and would trigger an alert before that wait ends. A store that keeps failing restarts
- * the wait, so problems are marked only for as long as a slow store is tolerated.
+ * failure, the backups are already late at startup, and would otherwise trigger an alert before that wait ends. Each failure of the store
+ * restarts the wait, so the wait can go on indefinitely. Problems are therefore marked as expected only for `UNSTORED_MS`, the usual
+ * tolerance for late uploads.
  */
 export function markingExpectedDelay(
   uploadHold: ServiceContext['uploadHold'],

@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '@etcd-ops/core';
 
 const FILE = 'fast-clock.json';
-/** A smaller clock error is ignored, because it cannot make a writer record appear expired. */
+/** The smallest clock error that is recorded. A smaller error cannot make a writer record appear expired. */
 const AHEAD_MS_MIN = 60_000;
-/** An older note is ignored, because a running standby renews the note at each poll. */
+/** The maximum age of a recorded clock error. A running standby records the error again at each poll, so an older value is outdated. */
 const AGE_MS_MAX = 60_000;
 
-/** Records how far this host's clock is ahead of the store's clock. A standby can measure that over time, but `status` cannot. */
+/**
+ * Records how far this host's clock is ahead of the store's clock. `status` reads this value, because only a long-running standby can
+ * measure the difference.
+ */
 export async function noteFastClock(stateDir: string, aheadMs: number, atMs = Date.now()): Promise<void> {
   if (aheadMs < AHEAD_MS_MIN) return;
   // Ignore write errors, because a full disk must not stop a standby from monitoring the active daemon.

@@ -10,15 +10,15 @@ interface FinalDeltaOptions {
   logger: Logger;
   /** The state directory, if it contains the event streams (that is, with a private NATS). */
   stateDir?: string | undefined;
-  /** It is aborted when the daemon no longer waits for its stores. */
+  /** This signal is aborted when the stopping daemon gives up waiting for its stores. */
   signal?: AbortSignal;
 }
 
 /**
- * Creates a service that uploads all captured events of each cluster as a last delta on shutdown. It is placed between the watcher and the
- * uploader. Services stop in reverse order, so the watcher has stopped by then and the uploader is still running.
- * If the upload fails, nothing is lost: the events stay in the stream and become a delta when the daemon starts again. Until then, an
- * `UnflushedMark` lets restores detect them.
+ * Creates a service that uploads all captured events of each cluster as a last delta on shutdown. In the start order, this service comes
+ * between the uploader and the watcher. Services stop in reverse order, so during the last upload the watcher has stopped and the uploader
+ * is still running. If the upload fails, nothing is lost: the events stay in the stream and become a delta when the daemon starts again.
+ * Until then, an `UnflushedMark` lets a restore detect that these events are not uploaded.
  */
 export function createFinalDelta(options: FinalDeltaOptions): Service {
   const { clusters } = options;

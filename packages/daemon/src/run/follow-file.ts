@@ -16,14 +16,15 @@ interface Followed {
   needRestart: (found: Fleet['settings']) => string[];
 }
 
-/** Applies the clusters of the file when it changes; an invalid file is reported and changes nothing. */
+/** Applies the clusters in the fleet file whenever the file changes. An invalid file is reported, and changes nothing. */
 export function followFile(path: string, followed: Followed): Disposable {
   let applying: Promise<void> = Promise.resolve();
   const again = (cause: string): void => {
     applying = applying.then(() => reload(path, cause, followed));
   };
   const onSignal = (): void => again('SIGHUP');
-  // The file is polled, because editors, ConfigMaps and rsync replace a file in different ways, and a watch on the old one would miss the change.
+  // Poll the file instead of watching it. Editors, ConfigMaps and rsync replace a file in different ways, and a watch on the replaced file
+  // would miss the change.
   watchFile(path, { interval: POLL_MS, persistent: false }, (now, before) => {
     if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size) again('the file changed');
   });

@@ -5,8 +5,8 @@ import { failureOf, standingFailureSchema, type StandingFailure } from '@etcd-op
 import type { Metrics } from '@etcd-ops/service-kit';
 
 /**
- * The file in the state directory that records the failure. It is not sent through NATS, because only this process handles the host's
- * files.
+ * The file in the state directory that records a failed backup of the host's files. The failure is not sent through NATS, because only this
+ * process handles the host's files.
  */
 const FAILURE_FILE = 'host-files-failure.json';
 

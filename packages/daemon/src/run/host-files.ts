@@ -26,13 +26,13 @@ import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts'
 
 const POLL_PERIOD_MS = 30_000;
 /**
- * Limits the cost of listings, which every host makes. If the newest full snapshot is old and already has these files, the bucket is listed
- * only at every fourth poll.
+ * Limits the cost of polling for new full snapshots, because every host lists the bucket for that purpose. If the newest full snapshot is
+ * old and already has this host's files, the bucket is listed only at every fourth poll.
  */
 const RARE_FULLS = { ageMs: 3_600_000, polls: 4 };
 /** The poll interval until the first full snapshot exists. It is short, because that snapshot is expected soon. */
 const FIRST_POLLS_MS = 2_000;
-/** Linux has the same limit for host names. */
+/** The maximum length of `--files-host` in bytes. Linux has the same limit for host names. */
 const HOST_BYTES_MAX = 64;
 
 /** The options for backing up host files, named after the flags of `snapshot`. */
@@ -128,8 +128,8 @@ export class HostFilesBackup {
   }
 
   /**
-   * Returns whether the newest full snapshot already has this host's files. Control-plane files must also be their latest version, because
-   * Secrets written with a new encryption key would be unreadable without that key.
+   * Returns whether the newest full snapshot already has this host's files. For control-plane files, the uploaded version must also be the
+   * latest. The files may contain a new encryption key, without which newly written Secrets would be unreadable.
    */
   #isStoredBeside({ hosts, versions }: NewestFull): boolean {
     return this.#sealed === undefined
@@ -190,8 +190,8 @@ export class HostFilesBackup {
     const { clusterId } = decodeManifest(await store.get(manifestKey(fullKey)));
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal: this.#stopping.signal });
     if (etcd.clusterId.toString(16) !== clusterId) return false;
-    // A cloned host gets here before it is fenced, so compare its etcd with the backups. Without a quorum the comparison fails, which is
-    // ignored because the files are then needed most.
+    // A cloned host can reach this code before it is fenced, so compare this host's etcd with the backups. The comparison fails if etcd has
+    // no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
     const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
     return end?.rows !== 'other';
   }
@@ -206,8 +206,8 @@ export class HostFilesBackup {
 }
 
 /**
- * Reads the encryption recipients for the host files. The files give access to the whole control plane, so they are not encrypted to the
- * recipients of the backups, whose private keys the restorers have.
+ * Reads the encryption recipients for the host files. The host files give access to the whole control plane, so the restorer service must
+ * not be able to decrypt them. They are therefore not encrypted to the recipients of the etcd backups, whose private keys that service has.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(

@@ -55,7 +55,10 @@ export class HostProblems {
     return this.#seenMs.size > 0;
   }
 
-  /** Keeps this host's alerts out of the repository. The active daemon does not see their problems, and would resolve them. */
+  /**
+   * Wraps the shared alert log, so that alerts about this host's own problems are not written to the repository. The active daemon cannot
+   * see those problems, and would mark their alerts as resolved.
+   */
   unlessReporting(shared: SharedLog): SharedLog {
     return {
       read: async () => (this.isReporting ? undefined : await shared.read()),
@@ -79,7 +82,8 @@ export class HostProblems {
       recovery,
     )
       .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // Every host has the record of an unfinished recovery, so only the active daemon reports it unless there is an outage.
+      // A standby does not report an unfinished recovery as a separate problem. Every host has the record of that recovery, so the report
+      // is left to the active daemon unless there is an outage.
       .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,

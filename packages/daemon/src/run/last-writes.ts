@@ -4,12 +4,12 @@ import { whenAborted, type Service, type ServiceContext } from '@etcd-ops/servic
 import { unlessBusy } from './unless-busy.ts';
 
 const POLL_MS = 50;
-/** Timeout for all clusters together, because the shutdown of the daemon waits for it. */
+/** The timeout for capturing the last writes of all clusters together. It is short, because it delays the shutdown of the daemon. */
 const CAPTURE_TIMEOUT_MS = 2_000;
 
 /**
- * Creates a service that waits on shutdown until all writes that etcd has acknowledged so far are captured. A write may still be on its way
- * to the watcher, which stops next. Writes that arrive after the timeout are captured at the next start.
+ * Creates a service that waits on shutdown until all writes that etcd has acknowledged so far are captured. Without this wait, the watcher
+ * could stop while a write is still on its way from etcd. Writes that arrive after the timeout are captured at the next start.
  */
 export function createLastWrites(context: ServiceContext): Service {
   return {

@@ -3,7 +3,8 @@ import { isRetriable, retry } from '@etcd-ops/service-kit';
 import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts';
 
 /**
- * Retry policy for a restart, because a full disk that killed NATS may still be full. After the deadline the process exits with the error.
+ * The retry policy for restarting the daemon. Retries are needed because the full disk that killed NATS may still be full. After the
+ * deadline, the process exits with the error.
  */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
 /**
@@ -15,8 +16,8 @@ const UNUSABLE = { failures: 4, withinMs: 90_000 };
 type Start = (options: DaemonOptions) => Promise<Daemon>;
 
 /**
- * Starts a daemon that restarts when its private NATS server or its state directory is lost or outdated. No durable data is lost with them: capture
- * resumes from the backups.
+ * Starts a daemon that restarts when its private NATS server or its state directory is lost or outdated. The uploaded backups are not
+ * affected by such a loss, and capture resumes from the end of those backups.
  * @throws EtcdOpsError as `startDaemon`; `ended` also rejects when the daemon cannot be started again.
  */
 export async function startLastingDaemon(options: DaemonOptions, start: Start = startDaemon): Promise<Daemon> {

@@ -15,19 +15,22 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { registeredDaemons } from './daemon-register.ts';
 import { isInStore, MOVE_NOTE, readNote } from './state-directory.ts';
 
-/** The move note is renamed to this once the copy is durable, so that a partly deleted source is never copied again. */
+/**
+ * The new name of the `MOVE_NOTE` file once the copy is synced to disk. The rename ensures that a partly deleted source directory is never
+ * copied again.
+ */
 const COPIED_NOTE = 'copied-from';
 /** Matches the files that are not copied, because they describe a process that has exited. */
 const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
 
 /**
- * Moves a previous state directory to `stateDir`, if `init` has left a note that requests the move. The daemon does this itself at startup,
- * because nothing is writing to the files then, and the daemon's user becomes their owner. Returns the directory to use, which is the
- * previous directory while a daemon is still running there.
+ * Moves a previous state directory to `stateDir`, if `init` has requested the move with a `MOVE_NOTE` file. The daemon does this itself at
+ * startup, because nothing is writing to the files then, and the daemon's user becomes their owner. Returns the directory to use, which is
+ * the previous directory while a daemon is still running there.
  * @throws EtcdOpsError DISK_FAILED, STATE_DIR_LOCKED. The next call continues the move.
  */
 export async function finishStateMove(stateDir: string, store: StoreSpec): Promise<string> {
-  // Ignore a note inside a local store, because other users may be able to write there.
+  // Ignore a `MOVE_NOTE` file inside a local store, because other users may be able to write to that store.
   if (isInStore(stateDir, store)) return stateDir;
   const source = readNote(stateDir, MOVE_NOTE) ?? readNote(stateDir, COPIED_NOTE);
   if (source === undefined) return stateDir;
@@ -63,8 +66,8 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
 }
 
 /**
- * Copies a directory and syncs the copy. Links and move notes are skipped, because other users of a shared directory may have put them
- * there.
+ * Copies a directory and syncs the copy. Links and `MOVE_NOTE` files are skipped, because other users of a shared directory may have put
+ * them there.
  */
 async function copyDurably(source: string, target: string): Promise<void> {
   await makeDirectories(target, 0o700);

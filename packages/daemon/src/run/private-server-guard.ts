@@ -14,8 +14,8 @@ const PROBES = { kept: 8, failedMax: 3 };
 
 /**
  * Stops the services when the private NATS server or its data directory is gone, or when the server rejects writes although its disk has
- * free space. A server whose files were deleted loses its clusters a few minutes later, so the daemon would otherwise keep running without
- * backing up anything.
+ * free space. If the files of the server are deleted, the server loses the cluster configurations a few minutes later. Without this guard,
+ * the daemon would then keep running without backing up anything.
  */
 export function createPrivateServerGuard(options: {
   server: Pick<PrivateServer, 'exited'>;
@@ -81,7 +81,10 @@ export function createPrivateServerGuard(options: {
   };
 }
 
-/** Detects a server that rejects writes although its disk has free space again. Only some versions recover from that without a restart. */
+/**
+ * Detects a server that rejects writes although its disk has free space again. Only some versions of nats-server recover from a full disk
+ * without a restart.
+ */
 class WriteCheck {
   isFailing = false;
   readonly #stateDir: string;

@@ -30,7 +30,7 @@ export interface PrivateBus extends AsyncDisposable {
 interface Options {
   stateDir: string;
   logger: Logger;
-  /** The error that has stopped several daemons in a row with this NATS data directory, if any. */
+  /** Set if the daemon has stopped several times in a row with this NATS data directory. The value is the error that stopped it. */
   keepsFailing?: unknown;
 }
 
@@ -102,8 +102,8 @@ function isOfNats(error: unknown): boolean {
 }
 
 /**
- * Checks that the disk is writable, because a store that fails on a full or read-only disk works again once the disk is fixed. Only a test
- * write detects an exceeded quota.
+ * Checks that the disk is writable. A NATS data directory that fails on a full or read-only disk need not be set aside, because it works
+ * again once the disk is fixed. The check makes a test write, because nothing else detects an exceeded disk quota.
  */
 async function isDiskSound(stateDir: string): Promise<boolean> {
   if (!(await hasRoomForNats(stateDir))) return false;

@@ -3,7 +3,7 @@ import { listenForSignals, type Logger } from '@etcd-ops/service-kit';
 import type { Daemon } from './start-daemon.ts';
 import type { RegisteredDaemon } from './daemon-register.ts';
 
-/** Runs something else, such as the console, for as long as `run` lasts. */
+/** A function that runs another component, such as the console, alongside the daemon until `run` has finished. */
 export type Beside = <Result>(
   daemon: Daemon,
   place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
@@ -33,7 +33,7 @@ export async function runUntilSignal(
     },
     onForce: (_, exitCode) => exitProcess(exitCode),
   });
-  // This is logged after the signal handlers are set, because a script may wait for it and send a signal at once.
+  // Log this line only after the signal handlers are installed, because a script may wait for the line and then send a signal immediately.
   logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');
   try {
     await daemon.ended;

@@ -13,7 +13,10 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** An older file is overdue, because etcd-ops-host-files.timer renews it every five minutes. */
+/**
+ * The maximum age of the file with the encrypted control-plane files. etcd-ops-host-files.timer renews that file every five minutes, so an
+ * older file is overdue.
+ */
 const AGE_MS_MAX = 30 * 60_000;
 
 const sealedSchema = z.object({
@@ -21,7 +24,10 @@ const sealedSchema = z.object({
   body: z.string(),
   /** The number of files and links. */
   count: z.int(),
-  /** A digest of the files and the recipients. It detects changes, which `body` cannot do because each encryption gives different bytes. */
+  /**
+   * A digest of the files and the recipients. The digest is used to detect changes. Comparing `body` would not work, because each
+   * encryption gives different bytes.
+   */
   digest: z.string(),
   changedAtMs: z.int(),
   checkedAtMs: z.int(),
@@ -49,8 +55,8 @@ export async function sealFiles(
   if (previous?.digest === digest) {
     return { ...previous, checkedAtMs: nowMs };
   }
-  // A point-in-time restore needs the time at which the files changed, not the time of this check. Versions stay in order even if the clock
-  // is set back.
+  // Use the time at which the files changed instead of the time of this check, because a point-in-time restore selects the version by that
+  // time. Each version also gets a later time than the previous version, even if the clock was set back.
   const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
   const isDated = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
   return {
@@ -102,7 +108,10 @@ export async function readSealedFiles(path: string, nowMs = Date.now()): Promise
   throw new EtcdOpsError('HOST_FILES_REFUSED', { message, remedy });
 }
 
-/** A missing or damaged file counts as empty, because the next renewal replaces it. */
+/**
+ * Reads the file in which the root job passes the encrypted files to the daemon. A missing or damaged file counts as empty, because the
+ * next renewal replaces it.
+ */
 async function readHandover(path: string): Promise<z.infer<typeof handoverSchema>> {
   return handoverSchema.safeParse(await tryReadJson(path)).data ?? {};
 }

@@ -1,7 +1,7 @@
 /**
- * Manages the directories with NATS data that has been set aside, which the daemon no longer uses but never deletes. They are next to the
- * data directory of the private NATS. Each contains either a whole data directory that was unusable, or the event stream of one cluster
- * whose changes were not found in the backups.
+ * Manages the directories with NATS data that has been set aside. The daemon no longer uses this data, but never deletes it. The
+ * directories are next to the data directory of the private NATS. Each contains either a whole data directory that was unusable, or the
+ * event stream of one cluster whose changes were not found in the backups.
  */
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -13,7 +13,10 @@ import { isWithin, makeDirectories, syncDirectory } from '@etcd-ops/core';
 const SET_ASIDE = '.set-aside-';
 const OF_BACKLOG = '-backlog';
 const REPORT_MS = 86_400_000;
-/** nats-server can rebuild a stream from its settings and its blocks of messages (`recoverMsgs` in server/filestore.go). */
+/**
+ * The files of a stream that are preserved. nats-server can rebuild a stream from its settings and its blocks of messages (`recoverMsgs` in
+ * server/filestore.go).
+ */
 const STREAM_FILES = [
   { folder: '.', name: /^meta\./ },
   { folder: 'msgs', name: /\.blk$/ },
@@ -43,8 +46,8 @@ export async function setAsideEvents(stateDir: string, cluster: string): Promise
 }
 
 /**
- * Returns a problem for one day after data was set aside, or until the user deletes that data. An event stream is reported in preference to
- * a whole data directory.
+ * Reports data that was set aside as a problem, for one day or until the user deletes the data. If both an event stream and a whole data
+ * directory were set aside, the event stream is reported.
  */
 export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const store = privateStorePath(stateDir);

@@ -3,7 +3,10 @@ import { join, resolve } from 'node:path';
 import { describeError, makeDirectories } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** The container image sets this spool directory for the services of a fleet. A daemon's container often has no volume mounted there. */
+/**
+ * The spool directory that the container image sets for the services of a fleet. A daemon's container often has no volume mounted at this
+ * path.
+ */
 const OF_IMAGE = '/spool';
 
 /**

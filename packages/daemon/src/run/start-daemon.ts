@@ -71,7 +71,10 @@ export interface DaemonOptions {
   identityFiles?: readonly string[] | undefined;
   /** A program that prints further identities. */
   identityCommand?: string | undefined;
-  /** Controls what scheduled test restores do with the restored database. These are the restorer's settings of the same names. */
+  /**
+   * These two options control what scheduled test restores do with the restored database. They are passed to the restorer's settings of the
+   * same names.
+   */
   proofEtcd?: string | undefined;
   proofCommand?: string | undefined;
   /** Receivers of notifications about failures. */
@@ -89,7 +92,10 @@ export interface DaemonOptions {
   /** True if the standby election has started this daemon. */
   isElected?: boolean;
   uploadHold?: ServiceContext['uploadHold'];
-  /** The error with which the private NATS has stopped several daemons in a row. If it is set, the NATS data directory is set aside. */
+  /**
+   * Set if the private NATS has stopped the daemon several times in a row. The value is the error, and causes the NATS data directory to be
+   * set aside.
+   */
   keepsFailing?: unknown;
 }
 
@@ -98,8 +104,8 @@ export interface Daemon extends AsyncDisposable {
   readonly natsUrl: string;
   readonly httpPort: number;
   /**
-   * Returns the settings of a cluster. With an external NATS, it returns only the settings that this daemon registered, because other users
-   * can write to that NATS.
+   * Returns the settings of a cluster. With an external NATS, it returns only the settings that this daemon registered. Other users can
+   * write to that NATS, so the settings stored there are not trusted.
    */
   specOf(name: string): ClusterSpec | undefined;
   specs(): readonly ClusterSpec[];
@@ -139,7 +145,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  // Review existing fences now, because a single backup gets no later review, and a daemon's first tasks would fail.
+  // Check now whether existing fences can be lifted. A single backup never checks again, and a daemon's first tasks would fail while it is
+  // still fenced.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await discardBacklogs(bus, options);
@@ -169,12 +176,13 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
-    // The watcher, the uploader and the restorer together plan with nearly twice the memory that each is given.
+    // Give each service 40 % of the memory limit. Together, the watcher, the uploader and the restorer plan to use nearly twice that share.
     memoryShare: 0.4,
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
   starting.use(context);
-  // With a private NATS, this includes clusters that were added at run time, because no other process uploads their last delta.
+  // Returns the clusters whose last delta is uploaded at shutdown. With a private NATS, the list includes clusters that were added at run
+  // time, because no other process would upload their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
   const stopping = new AbortController();
   let isOutdated = false;
@@ -183,7 +191,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stopping.abort();
   };
   const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
-  // With an external NATS, several processes share one writer id by design.
+  // Check for cloned hosts only with a private NATS. With an external NATS, several processes share one writer id by design, and would look
+  // like clones.
   const fenced =
     server === undefined
       ? context
@@ -222,7 +231,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   let stopped: Promise<void> | undefined;
   const end = async (): Promise<void> => {
     stopping.abort();
-    // A daemon whose uploads are paused has nothing to wait for.
+    // Wait for the last uploads, unless uploads are paused.
     if (uploadHold?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
     leavingStores.abort();
     await ended.catch(() => {});
@@ -254,7 +263,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   };
 }
 
-/** Reports a daemon that has never reached its store as not ready, so that a rollout with wrong credentials stops. */
+/** Reports the daemon as not ready if it has never reached its store, so that a rollout with wrong credentials stops. */
 function healthOfHold(hold: NonNullable<DaemonOptions['uploadHold']>): Service {
   return {
     name: 'uploads',
@@ -279,7 +288,7 @@ async function createServices(
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
   const identities = createIdentityLoader(context, {
     identityFile: identityFiles,
-    // A single backup must not wait for a key service, or ask for a PIN.
+    // Do not run the identity command for a single backup, which must not wait for a key service or ask for a PIN.
     identityCommand: services === 'all' ? options.identityCommand : undefined,
   });
   const settings = { ...uploaderSettings.parse({}), identities };
@@ -290,7 +299,8 @@ async function createServices(
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
-  // The fence file is enforced only on a private NATS, and only the standby election sets it for a diverged etcd.
+  // Choose how a diverged etcd is fenced. A fence file works only with a private NATS and --standby, because only the standby election
+  // creates that file for a diverged etcd. All other daemons use a fence record in the repository.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];
@@ -338,7 +348,7 @@ async function createServices(
 
 /**
  * Discards the changes in the private NATS that must not be uploaded. With --standby, the election has already checked whether another
- * daemon has written since.
+ * daemon has uploaded the same revisions.
  */
 async function discardBacklogs(bus: Bus, options: DaemonOptions): Promise<void> {
   const { stateDir, logger, identityFiles: files = [], identityCommand: command } = options;

@@ -9,9 +9,9 @@ import { encodeClusterName, type StoreSpec } from '@etcd-ops/core';
 export const MOVE_NOTE = 'move-from';
 
 /**
- * Returns the default state directory. For a local store, it is next to the repositories, so that it needs no flag and a full snapshot can
- * be renamed into place instead of copied. If the settings file sets a state directory for the daemon (`daemonStateDir`), all commands use
- * that directory.
+ * Returns the default state directory. For a local store, the state directory is next to the repositories. Commands then find it without a
+ * flag, and a full snapshot can be moved into the repository with a rename instead of a copy. If the settings file sets a state directory
+ * for the daemon (`daemonStateDir`), all commands use that directory.
  */
 export function stateDirectory(
   options: { storageProvider: string; bucket: string; clusterName: string; daemonStateDir?: string },

@@ -48,7 +48,7 @@ export async function readDatabaseBytes(spec: ClusterSpec, signal: AbortSignal):
     await using cluster = await EtcdCluster.connect(access, { signal, othersMsMax: 0 });
     return (await cluster.anyStatus({ signal, timeoutMs: TIMEOUT_MS })).dbBytes;
   } catch {
-    // The backup itself reports an etcd that cannot be reached.
+    // Ignore the error, because the backup itself reports an unreachable etcd.
     return undefined;
   }
 }

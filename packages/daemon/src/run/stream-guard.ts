@@ -3,8 +3,8 @@
  * disk fills, these steps are taken in turn:
  *
  * 1. Caches are deleted.
- * 2. When only the reserved disk space is left, capture pauses. It continues for a short event stream, because such a stream does not grow
- *    while uploads succeed.
+ * 2. When only the reserved disk space is left, capture pauses. Capture continues for a cluster whose event stream is short, because such a
+ *    stream does not grow while uploads succeed.
  * 3. When the free space is only slightly more than one WAL file of etcd, capture pauses for short streams too.
  * 4. When etcd is about to run out of space for its next WAL file, the backlog is dropped, but only if that frees enough space for the
  *    file.
@@ -28,17 +28,26 @@ import { noteDrop } from './state-problems.ts';
 
 /** The event streams of all clusters together may use this much of the reserved disk space. */
 const SHORT_BYTES = 8 * 1024 * 1024;
-/** A paused capture resumes only with this much free space, because each new watch makes etcd resend the missed changes. */
+/**
+ * The additional free space that a paused capture needs before it resumes. The margin prevents frequent restarts, because each new watch
+ * makes etcd resend the missed changes.
+ */
 const RESUME_BYTES = 16 * 1024 * 1024;
 /** The reserved disk space on a disk that etcd is known not to use. It replaces the default. */
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
-/** The free space at which a short stream pauses too. It is more than a WAL file, so that changes are not captured only to be dropped. */
+/**
+ * The free disk space below which capture also pauses for a short stream. It is more than one WAL file of etcd, because with less space the
+ * captured changes would have to be dropped again.
+ */
 const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
-/** The same limit for a disk that etcd does not use. It is needed because a failed write stops the stream until NATS is restarted. */
+/**
+ * Replaces `FLOOR_BYTES` on a disk that etcd does not use. Capture must still pause before the disk is full, because a failed write stops
+ * the stream until NATS is restarted.
+ */
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/** Before a backlog may be dropped, it gets two delta periods to be uploaded, but no more than this time. */
+/** The maximum time that a backlog gets to be uploaded before it may be dropped. The usual time is two delta periods. */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;
@@ -51,7 +60,7 @@ interface Backlog {
 
 /**
  * Returns whether etcd is about to run out of space for a WAL file, and dropping the backlog would free enough. A small backlog is dropped
- * later, because dropping it gains little time.
+ * only when the disk is closer to full, because dropping it gains etcd little time.
  */
 export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean {
   return (
@@ -63,7 +72,7 @@ export class StreamGuard {
   readonly #context: ServiceContext;
   readonly #readRoom: (directory: string, bytes: number) => Promise<FreeSpace>;
   readonly #holdsEtcd: typeof holdsEtcd;
-  /** For each paused cluster, the size of the frame that could not be written. */
+  /** For each cluster whose capture is paused, the size of the batch of changes (frame) that could not be written. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
@@ -146,7 +155,7 @@ export class StreamGuard {
     await using loan = await etcd.borrow(spec, { signal });
     const last = await lastEvent(bus, spec.name);
     const { head } = await loan.cluster.chooseForWatch({ signal });
-    // If etcd is lost or was replaced, the stream may contain the only copy of these changes.
+    // Never drop the backlog if etcd is lost or was replaced, because the stream may then contain the only copy of these changes.
     if (last?.clusterId !== head.clusterId || head.revision < last.last) return [];
     return [{ cluster: spec.name, bytes: facts.bytes, sequence: last.sequence }];
   }

@@ -4,8 +4,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * An empty file in the state directory, which marks that a cluster may have a backlog there. It is created at startup and removed after the
- * last upload, so it remains after a crash, or after a shutdown on a full disk. No method throws.
+ * An empty file in the state directory, which shows that a cluster may have a backlog in that directory. The file is created at startup and
+ * removed after the last upload, so it remains after a crash, or after a shutdown on a full disk. No method throws.
  */
 export class UnflushedMark {
   readonly #path: string;

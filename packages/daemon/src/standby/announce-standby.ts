@@ -17,14 +17,14 @@ import { watcherSettings } from '@etcd-ops/watcher';
 import { findDiskLack } from './find-lack.ts';
 
 /**
- * Intervals, in multiples of the active daemon's renewal interval (one minute by default). The TTL exceeds the period by seven, which
- * allows for a reboot.
+ * The timing of the standby record, in multiples of the active daemon's renewal interval (one minute by default). The record is renewed
+ * every 3 intervals and expires after 10. The difference leaves time for a reboot.
  */
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 
 /**
- * Renews this host's standby record until the signal is aborted. The record is kept after that, so that a stopped standby is also reported
- * as missing.
+ * Renews this host's standby record until the signal is aborted. The record is not deleted at the end, so that a standby that was stopped
+ * is also reported as missing.
  */
 export async function announceStandby(
   cluster: ClusterSpec,
@@ -61,7 +61,7 @@ export async function announceStandby(
     return true;
   };
   while (!signal.aborted) {
-    // The active daemon reports the failures of the store.
+    // Ignore errors here, because the active daemon reports failures of the store.
     const isDone = await renew().catch(() => false);
     const timeoutMs = (isDone && !isMemberAway ? RENEWALS.period : 1) * writerRenewMs;
     const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
@@ -72,8 +72,8 @@ export async function announceStandby(
 }
 
 /**
- * Returns the ID of this host's etcd member, or `alone` for a single-member etcd on loopback. A second host of such an etcd can only be a
- * clone, which must not write to the store.
+ * Returns the ID of this host's etcd member, or `alone` for a single-member etcd on loopback. Such an etcd runs on only one host, so a
+ * standby for it can only be a clone, and must not write to the store.
  */
 async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
   using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
@@ -83,8 +83,8 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
 }
 
 /**
- * Returns the member under which this host is recorded, and the etcd revision (`seen`) that it recorded before this start. If no member is
- * returned, the host must not be recorded yet.
+ * Returns the etcd member to name in this host's standby record. `seen` is the etcd revision in the record from before this daemon started.
+ * If no member is returned, the standby record must not be written yet.
  */
 async function enrol(
   store: ObjectStore,

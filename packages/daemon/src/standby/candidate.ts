@@ -16,11 +16,14 @@ export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 
    * active.
    */
   hasExternalNats?: boolean;
-  /** Whether the previous daemon of this process handed over to a standby because it could not capture changes. */
+  /** Whether this process has already been active, and handed over to a standby because it could not capture changes. */
   hasYielded: boolean;
 }
 
-/** Gathers the `Situation` of a daemon that is not active, and reports each change of it. */
+/**
+ * Collects the `Situation` from which the role of a daemon is decided, while that daemon is not active. It also reports each change of the
+ * situation.
+ */
 export class Candidate {
   health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon', isStarting: true };
   readonly backlog: Backlog | undefined;
@@ -39,7 +42,7 @@ export class Candidate {
     this.backlog = new Backlog(options);
   }
 
-  /** The error that prevents confirming in the store that this host was the last to write. */
+  /** The error that prevents the daemon from confirming, by reading the store, that this host was the last to write. */
   get doubt(): EtcdOpsError | undefined {
     return this.#lastWriter?.doubt;
   }

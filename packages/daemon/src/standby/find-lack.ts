@@ -13,8 +13,8 @@ export async function findDiskLack(stateDir: string): Promise<Lack | undefined> 
 }
 
 /**
- * Returns what prevents this host from capturing changes, if anything. A running watch shows that the host can reach etcd and has caught
- * up.
+ * Returns what prevents this host from capturing changes, if anything. If a watch is running, etcd is not queried, because the watch shows
+ * that the host can reach etcd and has caught up.
  */
 export async function findLack(
   { cluster, stateDir, signal }: HandoverHost,

@@ -28,11 +28,11 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
   pollPeriodMs?: number;
 }
 
-/** One period as a standby, and the run of the daemon that follows it. `signal` ends both. */
+/** The options for one term, which is a period as a standby plus the run of the daemon that follows. `signal` ends both. */
 type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
-/** A daemon whose uploads are paused polls this many times as often, so that it resumes before a standby becomes active. */
+/** The factor by which a daemon polls more often while its uploads are paused, so that it resumes before a standby becomes active. */
 const HOLDING_POLLS = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
@@ -61,7 +61,7 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
   }
 }
 
-/** Waits as a standby until this host should start its daemon. Returns undefined if a signal arrived first. */
+/** Waits as a standby until this host should start its backup services. Returns undefined if a signal arrived first. */
 async function waitForTurn(
   term: Term,
   over: AbortController,
@@ -78,7 +78,7 @@ async function waitForTurn(
   return cancel.signal.aborted ? undefined : { role, candidate };
 }
 
-/** Runs the roles that need no running daemon, and returns the first role that needs one. */
+/** Stays in the roles `standby` and `draining`, which need no running services. Returns the next role, which does need them. */
 async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   const { cluster, http, logger, pollPeriodMs, clock, signal } = term;
   const { backlog } = candidate;
@@ -119,7 +119,7 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   return role;
 }
 
-/** Runs the roles that need a running daemon. Returns undefined unless the daemon stopped in order to become a standby. */
+/** Runs the services for the roles `capturing` and `active`. Returns undefined unless the daemon stopped in order to become a standby. */
 async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
@@ -138,7 +138,7 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   const observeAsActive = async (): Promise<Situation> => {
     const rival = now.own === '' ? undefined : await rivals.find(now.own, inTime());
     const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
-    // Check that the store accepts writes, because no standby can become active otherwise.
+    // Before handing over, check that the store accepts writes. If it does not, no standby could become active.
     if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, inTime());
     return { rival, successor };
   };
@@ -170,13 +170,13 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
     await daemon.stop();
   };
   void noteWriterId().catch(() => undefined);
-  // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report that.
+  // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report the outage.
   const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
   const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);
-    // Ignore shutdown errors during a handover. On a full disk, NATS may keep the services from stopping in time, and the watcher from
-    // ending its writer record.
+    // Ignore shutdown errors during a handover. On a full disk, NATS may hang. The services then do not stop in time, and the watcher
+    // cannot end its writer record.
     if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });

@@ -21,7 +21,9 @@ import type { Invariants } from '@etcd-ops/texts';
 import type { WriterPoll } from '@etcd-ops/writer';
 import { assess } from './standby-observer.ts';
 
-/** Cache TTL of a healthy (`well`) result and of any other. It is long, because each evaluation lists the store. */
+/**
+ * How long a result is cached, depending on whether it is healthy (`well`). Both times are long, because each evaluation lists the store.
+ */
 const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
 

@@ -13,7 +13,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/scheduler';
 import type { WriterPoll } from '@etcd-ops/writer';
 
-/** A daemon that has stopped cleanly is noticed within this time. */
+/** The interval at which the writer records are read. A clean stop of the active daemon is noticed within this time. */
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
@@ -21,8 +21,8 @@ const TIMEOUT_MS = 5_000;
 const TAKEOVER_MS = 150_000;
 
 /**
- * Monitors the cluster from a standby while no daemon is renewing its writer record. No failover happens during an outage of etcd, so a
- * loss of quorum that includes the active daemon's host would otherwise go unreported.
+ * Monitors the cluster from a standby while no daemon is renewing its writer record. No failover happens during an outage of etcd. So
+ * without this monitor, nothing would report a loss of quorum in which the active daemon's host has failed too.
  */
 export class StandbyObserver {
   readonly #spec: ClusterSpec;
@@ -31,7 +31,10 @@ export class StandbyObserver {
   readonly #etcd;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
-  /** The time since which no daemon has been backing up the cluster, or undefined while a daemon is active. An outage resets this time. */
+  /**
+   * The time since which no daemon has been backing up the cluster, or undefined while a daemon is active. An outage of etcd or of the
+   * store resets this time.
+   */
   #unattendedSinceMs: number | undefined;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
@@ -54,7 +57,8 @@ export class StandbyObserver {
 
   async observe(): Promise<Observation> {
     const problems: HealthProblem[] = [];
-    // While the store is unreachable, the last result is kept. The daemon that was active sends the alert about the store.
+    // While the store is unreachable, keep the last known state of the writers. The alert about the store is left to the daemon that was
+    // active.
     await this.#readWriters().catch((error: unknown) => {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
@@ -83,7 +87,7 @@ export class StandbyObserver {
 
   /**
    * Checks the quorum even while a daemon seems to be active. That daemon may have failed together with the majority of members, and its
-   * writer record shows this only after a minute.
+   * writer record reveals the failure only after a minute.
    */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = monotonicMs(this.#clock);
@@ -92,8 +96,8 @@ export class StandbyObserver {
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
       if (!(await this.#etcd.lacksLeader(this.#spec).catch(() => false))) return [];
     }
-    // Report only a confirmed loss of quorum. A member that is merely partitioned cannot confirm it, so it triggers no alert while another
-    // daemon is active.
+    // Report only a confirmed loss of quorum. If this host's member is merely partitioned from the others, the loss is not confirmed, and
+    // no alert is sent while another daemon is active.
     return judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
       ({ id }) => id === 'no-quorum',
     );
@@ -114,8 +118,8 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
-  // The query above falls back to the recorded members only if a majority is running. Try them here too, because even one surviving member
-  // shows that etcd is not entirely down.
+  // Also try the members that the backups list. The query above falls back to those members only if a majority of them is running, but even
+  // one surviving member shows that etcd is not entirely down.
   const endpoints = urlsFromHere(
     access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
     access.endpoints,

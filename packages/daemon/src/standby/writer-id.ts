@@ -11,7 +11,7 @@ import { discardBacklog, type DiscardOptions } from '../backlog/discard-backlog.
 
 /**
  * The file with the writer id of the daemon that last ran on this host. After a crash, that daemon's writer record is still valid, but this
- * host need not wait for it to expire.
+ * host recognises the record by the id, and need not wait for it to expire.
  */
 const FILE = 'writer-id';
 const WRITER_ID = /^[0-9a-f]{16}$/;
@@ -41,11 +41,11 @@ export async function recallWriterId(host: Host): Promise<string> {
   const saved = await readFile(path, 'utf8').catch(() => undefined);
   if (saved !== undefined && WRITER_ID.test(saved)) return saved;
   if (!existsSync(privateStorePath(stateDir))) return '';
-  // A single backup, or a daemon without --standby, saves its writer id only in the fencing state.
+  // Fall back to the writer's state file. A single backup, or a daemon without --standby, saves its writer id only in that file.
   const state = await fenceFiles.readState();
   if (state?.wrote?.host === hostname()) return state.writer;
   if (saved === undefined) return '';
-  // A power failure may have emptied both files.
+  // As a last resort, read the id from the private NATS, because a power failure may have emptied both files that store the id.
   await using own = await openPrivateBus({ stateDir, logger }).catch(() => undefined);
   return own === undefined ? '' : await fleetId(own.bus).catch(() => '');
 }

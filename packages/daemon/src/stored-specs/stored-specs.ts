@@ -28,7 +28,7 @@ export interface StoredConfiguration {
   unknown?: string[];
   /** Why there is no spec. */
   problem?: string;
-  /** Set if the store denies access to the folder, which may therefore belong to another team. */
+  /** Set if the store denies access to the folder. Such a folder may belong to another team. */
   denial?: EtcdOpsError;
 }
 

@@ -50,7 +50,8 @@ export class BackdatedBackups {
     const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
     const clusterId = BigInt(header.cluster_id).toString(16);
-    // An uploader writes this record before its first full snapshot, so a daemon would treat a missing record as lost.
+    // Write the cluster record, as an uploader does before its first full snapshot. Otherwise the daemon would treat the missing record as
+    // lost.
     const record = encodeClusterRecord({
       version: 1,
       kind: 'cluster',

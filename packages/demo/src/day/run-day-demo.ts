@@ -41,7 +41,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
     await operator.leasesKnown(newest);
     await operator.takeFull();
   });
-  // Only a deletion that the daemon captures itself raises an alarm.
+  // Delete the namespace only now that the daemon is running, because only a deletion that the daemon captures itself raises an alarm.
   await narrator.step({ en: 'Delete the namespace shop by mistake', zh: '误删命名空间 shop' }, async () => {
     await operator.storeUpTo(TIMELINE, await deleteShop(live.client));
   });

@@ -43,7 +43,7 @@ export async function simulateDay(
   await backups.store(timeMs);
   let fullMs = timeMs;
   for (let step = 1; timeMs < endMs - 20 * SECOND_MS; step++) {
-    // The last hour, which the console shows first, has a change for each of its bars.
+    // Write more often in the last hour, which the console shows first, so that each bar of the console's chart has a change.
     timeMs += endMs - timeMs > HOUR_MS + 5 * MINUTE_MS ? 4 * MINUTE_MS : 10 * SECOND_MS;
     const busy = 2 + Math.round(4 * (1 + Math.sin((timeMs / DAY_MS) * 2 * Math.PI))) + below(5);
     await write(

@@ -6,26 +6,38 @@ import type { StoredEnd } from './stored-end.ts';
 export type EtcdSample = Pick<ResponseHeader, 'clusterId' | 'revision' | 'raftTerm'>;
 type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
 
-/** A comparison lists the repository, so a standby that is known to share the writer's etcd repeats it only after this many polls. */
+/**
+ * The number of polls between two comparisons with the backups, once a standby is known to use the same etcd cluster as the active writer.
+ * Comparisons are rare because each one lists the repository.
+ */
 const RECHECK_POLLS = 180;
-/** The number of distinct reports that confirm a divergence. The second report may still predate the suspicion, so a third is needed. */
+/**
+ * The number of distinct reports from the active writer that confirm a divergence. Two reports are not enough, because the second report
+ * may describe a time before the first difference was seen.
+ */
 const REPORTS_TO_CONFIRM = 3;
 
 /**
- * Detects whether the local etcd has diverged from the etcd that the active writer backs up. A standby and a waiting fleet both use it. It
- * compares no clocks.
+ * Detects whether the local etcd has diverged from the etcd that the active writer (the daemon or fleet that holds the repository's lease)
+ * backs up. Both a standby and a fleet that waits for the lease use this check. The check does not compare the clocks of different hosts.
  *
- * A single difference is only a suspicion, because the cluster may have been restored, and then a standby must take over. The divergence is
- * confirmed if the difference lasts while the local etcd runs without interruption and the active writer keeps getting answers from its own
- * etcd.
+ * A single difference is only a suspicion: the cluster may have been restored, in which case a standby must take over. The divergence is
+ * confirmed if the difference persists while both etcd clusters keep running. That is, the local etcd runs without interruption, and the
+ * active writer keeps getting answers from the etcd that it backs up.
  */
 export class DivergenceCheck {
   #series: { first: EtcdSample; now: EtcdSample; timeline?: number } | undefined;
   #last: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
-  /** What the active writer has reported since the first difference: the times of its etcd's answers, and the uploaded revisions. */
+  /**
+   * What the active writer has reported since the first difference was seen. `answers` has the times at which its etcd answered, and `ends`
+   * has the last uploaded revisions.
+   */
   #suspicion = { answers: new Set<string>(), ends: new Set<number>() };
 
-  /** Adds a sample. A failed poll (undefined), a leader election or a lower revision starts a new series. */
+  /**
+   * Adds a sample of the local etcd's position. The series of samples starts again after a failed poll (undefined), a leader election or a
+   * decrease of the revision.
+   */
   note(sample: EtcdSample | undefined): void {
     if (sample !== undefined && this.#series !== undefined && continues(this.#series.now, sample)) {
       this.#series.now = sample;
@@ -48,22 +60,25 @@ export class DivergenceCheck {
   /** Decides whether the active writer backs up the local etcd. The writer's record MUST have been read after the last sample. */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
-    // If the writer has begun a new timeline, the end of the backups no longer shows the history of its etcd.
+    // If the active writer has begun a new timeline, the last backed-up revision belongs to an older history, and says nothing about the
+    // etcd that the writer backs up now.
     let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
-    // A restore with a revision bump leaves no changes to compare. The writer's etcd then stays behind the local one, which shows the
-    // divergence.
+    // If the local etcd was restored with a revision bump, it has no changes to compare with the backups. The divergence can then be seen
+    // from the revisions: the active writer's etcd stays behind the local etcd.
     if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
-    // Only changes made during this series of samples confirm `same`, because a clone has all earlier changes too.
+    // A clone also has all changes from before it was cloned. So the verdict `same` needs a matching change that was made during this
+    // series of samples.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);
     const hasLasted =
       end?.rows === 'other' && this.#last?.end?.rows === 'other' && this.#last.end.timeline === end.timeline;
     if (!hasLasted) this.#suspicion = { answers: new Set(), ends: new Set() };
     const { answers, ends } = this.#suspicion;
-    // A daemon that has not reached etcd since its start reports the time 0.
+    // Ignore the time 0, which a daemon reports if it has not reached etcd since it started.
     if (answers.size < REPORTS_TO_CONFIRM && Date.parse(seenAt) !== 0) answers.add(seenAt);
     if (ends.size < REPORTS_TO_CONFIRM && end !== undefined) ends.add(end.revision);
-    // New deltas alone confirm nothing, because they may be a backlog from before a restore.
+    // New deltas alone do not show that the writer's etcd is still running, because they may be a backlog from before a restore. So at
+    // least two answers from that etcd are required.
     const isProven = answers.size > 1 && Math.max(answers.size, ends.size) >= REPORTS_TO_CONFIRM;
     this.#last = { polls: 0, seenAt, end, verdict: isSame ? 'same' : isProven ? 'other' : 'unknown' };
     return this.#last.verdict;

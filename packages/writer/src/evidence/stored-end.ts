@@ -3,11 +3,14 @@ import { repositoryHead, type ObjectStore } from '@etcd-ops/core';
 import { compareHistory, EtcdCluster, type EtcdMember, type HistoryOutcome } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
-/** The end of the backups, compared with this host's etcd. */
+/** The result of comparing the last backed-up revision with this host's etcd. */
 export interface StoredEnd {
   timeline: number;
   revision: number;
-  /** Whether the local etcd has the `same` changes at that revision as the backups, or `other` ones. It is `unknown` after a compaction. */
+  /**
+   * Whether the local etcd has the `same` changes at the last backed-up revision as the backups, or `other` changes. The value is `unknown`
+   * if etcd has compacted that revision.
+   */
   rows: HistoryOutcome;
   /** The id of the local etcd. */
   clusterId: string;
@@ -40,12 +43,12 @@ export async function compareStoredEnd(
   const end = await repositoryHead(store, spec.name, { signal });
   if (end === undefined || end.timeline < end.newestTimeline) return undefined;
   const { timeline, revision } = end;
-  // After a linearizable read, a member of the same cluster has applied every change that is in the backups.
+  // Use a linearizable read. After it, a member of the backed-up cluster has applied every change that is in the backups.
   const local = await member.linearizableRead();
   const found = { timeline, revision, clusterId: local.clusterId.toString(16) };
   if (local.clusterId !== end.clusterId || local.revision < revision) return { ...found, rows: 'other' };
   const rows = await compareHistory(member, end, { signal, timeoutMs: TIMEOUT_MS });
-  // A compaction at the revision itself may have removed its tombstones.
+  // A compaction at exactly this revision may have removed the revision's tombstones, so the difference may not be a real one.
   const isIncomplete = rows === 'other' && (await member.readAt(revision - 1)) !== 'ok';
   return { ...found, rows: isIncomplete ? 'unknown' : rows };
 }

@@ -16,13 +16,16 @@ export type Role = 'standby' | 'draining' | 'capturing' | 'active';
 export interface Situation {
   /** Which host wrote to the repository last. It is `unconfirmed` while only the local state directory says that this host did. */
   lastWriter?: 'this' | 'unconfirmed' | 'other';
-  /** The number of consecutive polls in which etcd answered and no other daemon was active. */
+  /** The number of consecutive polls in which etcd answered and no other daemon was active, so that the active role was vacant. */
   vacantPolls?: number;
   /** True if the private NATS should be checked for a backlog now. */
   hasBacklog?: boolean;
-  /** The host because of which this host is fenced, or whose daemon has been active for longer. */
+  /**
+   * The host of another daemon to which this daemon must leave the repository. Either that daemon caused this host to be fenced, or it has
+   * been active for longer.
+   */
   rival?: string | undefined;
-  /** A host that can capture, while this one cannot. */
+  /** A standby host that can capture changes while this host cannot, and that should therefore become active. */
   successor?: string | undefined;
 }
 
@@ -32,7 +35,7 @@ interface Transition {
   to: Role;
 }
 
-/** At each poll, the first row that applies wins. If none applies, the role stays. */
+/** The transitions between roles. At each poll, the first matching transition is applied. If none matches, the role is unchanged. */
 const TRANSITIONS: readonly Transition[] = [
   { from: ['standby', 'draining'], when: ({ lastWriter }) => lastWriter === 'unconfirmed', to: 'capturing' },
   { from: ['standby', 'draining', 'capturing'], when: mayResume, to: 'active' },
@@ -52,7 +55,10 @@ function mayResume({ lastWriter, vacantPolls = 0, successor }: Situation): boole
   return lastWriter === 'this' && vacantPolls > 0 && successor === undefined;
 }
 
-/** A takeover needs two polls with a random pause between them, so that one of several daemons that start together is first. */
+/**
+ * Returns whether a standby may take over. No daemon may have been active in two consecutive polls. The pause between the polls is random,
+ * so that daemons that start together do not take over at the same time.
+ */
 function mayTakeOver({ vacantPolls = 0, successor }: Situation): boolean {
   return vacantPolls > 1 && successor === undefined;
 }

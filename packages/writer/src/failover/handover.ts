@@ -10,27 +10,36 @@ export interface HandoverHost {
 }
 
 /**
- * What keeps a host from capturing. `disk`: there is too little free space for NATS. `reserve`: free space is below the reserved amount, so
- * a full snapshot for catching up may not fit. `etcd`: etcd is unreachable.
+ * The reason why a host cannot capture changes:
+ * - `disk`: there is too little free disk space for NATS.
+ * - `reserve`: the free space is below the reserved amount, so a full snapshot for catching up may not fit.
+ * - `etcd`: etcd is unreachable.
  */
 export type Lack = 'disk' | 'reserve' | 'etcd';
 
 type FindLack = (host: HandoverHost, isWatching: boolean) => Promise<Lack | undefined>;
 
 const TIMEOUT_MS = 5_000;
-/** A standby renews its record after three tenths of the TTL, so a record older than this share may belong to a failed host. */
+/**
+ * The maximum age of a usable standby record, as a share of its TTL. A standby renews its record after 0.3 of the TTL, so an older record
+ * may belong to a failed host.
+ */
 const FRESH_SHARE = 0.4;
 
 /**
- * Finds a standby to which this host can hand over when it cannot capture. Each host publishes the result of the same test in its standby
- * record. So the role moves only to a host that can capture, and is not passed around while all hosts have the same fault.
+ * Finds a standby to which this host can hand over the active role when this host cannot capture changes. Every host tests whether it can
+ * capture, and writes the result to its standby record. So the active role moves only to a host that can capture, and does not move at all
+ * while all hosts have the same fault.
  */
 export class Handover {
   /** What kept this host from capturing at the last poll. */
   lack: Lack | undefined;
   readonly #options: HandoverHost & { writers: WriterPoll };
   readonly #findLack: FindLack;
-  /** The time of the newest standby record when this host first became unable to capture, by the store's clock. */
+  /**
+   * When the current fault of this host began, by the store's clock. The modification time of the newest standby record at that point is
+   * used as the estimate.
+   */
   #sinceMs: number | undefined;
 
   constructor(options: HandoverHost & { writers: WriterPoll }, find: FindLack) {
@@ -39,8 +48,8 @@ export class Handover {
   }
 
   /**
-   * Returns a host that should take the vacant role instead of this standby. Low disk space counts only if this host has already handed
-   * over once.
+   * Returns another standby that should become active instead of this standby, while no daemon is active. The fault `reserve` is a reason
+   * to stand back only if this host has already handed over once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
     const [able] = await this.#readAble(false);
@@ -48,8 +57,8 @@ export class Handover {
   }
 
   /**
-   * Returns the host to which the active daemon hands over, once the same fault has lasted for two polls. etcd may be down for all hosts,
-   * so only a standby record that was written after the fault began shows that another host can reach etcd.
+   * Returns the standby to which the active daemon should hand over. The same fault must have lasted for two polls. If the fault is an
+   * unreachable etcd, etcd may be down for all hosts. The standby must then have reported that it can capture after the fault began.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
     const [sinceMs, before] = [this.#sinceMs, this.lack];

@@ -23,7 +23,7 @@ export interface LastWriterOptions {
   cluster: { name: string };
   writers: WriterPoll;
   fenceFiles: FenceFiles;
-  /** The writer id of the private NATS, or an empty string. */
+  /** The writer id that this host's private NATS gives its daemon, or an empty string if the id is unknown. */
   own: string;
   clock: Clock;
   signal: AbortSignal;
@@ -32,14 +32,18 @@ export interface LastWriterOptions {
 type LastWriter = Required<Situation>['lastWriter'];
 
 /**
- * The first timeout is short, because nothing is captured until it ends. A request may hang beyond the end of an outage, so later timeouts
- * stay below the time for which standbys wait before a failover.
+ * Timeouts for listing the writer records. The first timeout is short, because capture does not start until the first listing has ended. A
+ * request may keep hanging after an outage of the store is over, so later timeouts are shorter than the time that standbys wait before a
+ * failover.
  */
 const TIMEOUT_MS = { first: 3_000, later: 20_000 };
-/** Opening a store cannot be cancelled. Its timeout is this much longer, so that a failing request can report its own error first. */
+/**
+ * Extra time for the overall timeout, which also covers opening the store because that step cannot be cancelled. The extra time lets a
+ * failing request report its own error before the overall timeout.
+ */
 const OPENING_MS = 1_000;
 
-/** Finds out whether this host wrote to the repository last. It needs no etcd. */
+/** Finds out whether this host was the last host to write to the repository. The check works while etcd is down. */
 export class LastWriterCheck {
   /** Why the last result was `unconfirmed`. */
   doubt: EtcdOpsError | undefined;
@@ -51,29 +55,31 @@ export class LastWriterCheck {
     this.#options = options;
   }
 
-  /** Returns which host wrote last. Once that is another host, the store is not queried again. */
+  /** Returns which host wrote last. Once the result is `other`, the store is not queried again. */
   async read(): Promise<LastWriter> {
     if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
     return this.#last;
   }
 
   /**
-   * Marks the writer record of a crashed daemon as ended, once the backlog is uploaded. Otherwise restores would keep warning about changes
-   * on this host. The renewal count stays, and a record that a running process may still renew is not changed.
+   * Marks the writer record of a crashed daemon as ended, after its backlog has been uploaded. Otherwise restores would keep warning that
+   * this host may have changes that are not uploaded. The renewal count in the record is unchanged. The method does nothing if a running
+   * process may still renew the record.
    */
   async endRecord(): Promise<void> {
     const [{ writers, signal }, own] = [this.#options, this.#own];
     if (this.#last !== 'this' || own?.record.state !== 'writes' || own.record.host !== hostname()) return;
     if (!hasEnded(own) && isLiveWriter(own, writers.storeNowMs)) return;
-    // A record with `due` and without `silentMs` says that etcd has not answered since a restart.
+    // Set `due` and omit `silentMs`. For readers of the record, this combination means that etcd has not answered since the daemon
+    // restarted.
     const { silentMs: _, ...record } = own.record;
     const due = record.headRevision === undefined ? {} : { due: { revision: record.headRevision, at: record.seenAt } };
     await (await writers.openStore()).put(own.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
   }
 
   /**
-   * Returns whether the state directory allows that this host wrote last. A missing state does, because a full disk or a crash may have
-   * removed it.
+   * Returns whether, according to the state directory, this host may have been the last to write. The result is also true if the state file
+   * is missing, because a full disk or a crash may have removed that file.
    */
   async #mayBeThisHost(): Promise<boolean> {
     const { own, fenceFiles } = this.#options;
@@ -108,8 +114,8 @@ export class LastWriterCheck {
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
     const isRenamed = mine.record.host !== hostname();
     if (!isRenamed && hasEnded(mine)) return 'this';
-    // A missed renewal shows a crash only if the store accepts writes. Otherwise the writer may still be running, and this host may be its
-    // clone.
+    // Test that the store accepts writes, because only then does a missed renewal show that the writer crashed. If the store rejects
+    // writes, the writer may still be running, and this host may be its clone.
     if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
       await probeWriting(
         await writers.openStore(),

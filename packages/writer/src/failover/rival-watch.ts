@@ -9,10 +9,13 @@ interface Options {
   clock: Clock;
 }
 
-/** After this many polls, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
+/**
+ * The writer records are listed in each of the first six polls, and afterwards only in every sixth poll. Conflicts mostly arise when
+ * daemons start together.
+ */
 const POLLS_PER_LISTING = 6;
 
-/** Checks, on behalf of the active daemon, whether it must stop and leave the repository to another host. */
+/** Checks whether the active daemon must stop and leave the repository to a daemon on another host. */
 export class RivalWatch {
   readonly #options: Options;
   #polls = 0;
@@ -23,18 +26,23 @@ export class RivalWatch {
     this.#polledAtMs = options.clock.now();
   }
 
-  /** Returns the host because of which this host is fenced, or which has held a lease for longer than the writer `own`. */
+  /**
+   * Returns the host to which this daemon must leave the repository, if there is one. That host either caused this host to be fenced, or
+   * has held a lease for longer than this daemon, whose writer id is `own`.
+   */
   async find(own: string, signal?: AbortSignal): Promise<string | undefined> {
     const { writers, fenceFiles, pollPeriodMs, clock } = this.#options;
     const refusal = await fenceFiles.readRefusal();
     if (refusal !== undefined) return String(refusal.facts['host']);
-    // Only wall time shows that the machine was suspended, and another daemon may have taken over meanwhile.
+    // After a suspension of the machine, list the writers again at once, because another daemon may have taken over meanwhile. Only the
+    // wall clock reveals a suspension.
     if (clock.now() - this.#polledAtMs > 2 * pollPeriodMs) this.#polls = 0;
     this.#polledAtMs = clock.now();
     if (++this.#polls > POLLS_PER_LISTING && this.#polls % POLLS_PER_LISTING !== 0) return undefined;
     const first = writers.active(await writers.list(signal));
     if (first?.writer === own) return undefined;
-    // A daemon that still waits for its predecessor has no record, so a standby may take over at any time.
+    // This daemon is not the active writer, so list the writers in every poll. For example, a daemon that is still waiting for its
+    // predecessor has no writer record yet, and a standby may take over at any time.
     this.#polls = 0;
     return first?.record.host;
   }

@@ -26,26 +26,30 @@ export interface TakeoverOptions {
   cluster: ClusterSpec;
   writers: WriterPoll;
   fenceFiles: FenceFiles;
-  /** The writer id of the daemon that ran here last. */
+  /** The writer id of the daemon that last ran on this host. */
   own: string;
   clock: Clock;
   signal: AbortSignal;
 }
 
-/** This is long enough for a busy etcd, and shorter than the interval between two polls. */
+/** The timeout for requests to etcd. It is long enough for a busy etcd, and shorter than the interval between two polls. */
 const ETCD_TIMEOUT_MS = 5_000;
 
 /**
- * Decides at each poll whether a standby may take over the backups. It may if no other daemon holds the lease and this host is not fenced.
- * The check also sets and lifts the fence file when the local etcd differs from the backed-up one, or matches it again.
+ * Decides at each poll whether a standby may take over the backups. A standby may take over if no other daemon holds the lease and this
+ * host is not fenced. The check also creates the fence file when the local etcd differs from the backed-up etcd, and removes the file when
+ * the two match again.
  */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
   readonly #divergence = new DivergenceCheck();
   #wasFenced = false;
-  /** Set when the configured endpoints may not lead to the members recorded in the backups. `#connect` then checks that first. */
+  /**
+   * Set when the configured endpoints may not lead to the members that the backups list. `#connect` then checks the endpoints before it
+   * uses them.
+   */
   #checksEndpoints = false;
-  /** Until this time, the standby does not take over from a host of which it may be a clone. */
+  /** If this host may be a clone of the last writer's host, this standby does not take over before this time. */
   #waitsForOriginalUntilMs: number;
 
   constructor(options: TakeoverOptions) {
@@ -71,7 +75,7 @@ export class TakeoverCheck {
   async #findActiveHost(): Promise<string | undefined> {
     const { cluster, writers, fenceFiles, own, signal } = this.#options;
     const isFenced = (await fenceFiles.readRefusal()) !== undefined;
-    // The fence was lifted, so the earlier evidence no longer counts.
+    // The fence was lifted, so discard the samples that were collected as evidence of a divergence.
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
     await using etcd = await this.#connect();
@@ -102,9 +106,9 @@ export class TakeoverCheck {
   }
 
   /**
-   * Returns the host of the last writer until that writer has had time to renew its lease after an outage of the store. A lease also
-   * expires when the store refuses writes. The daemon is then still running and has the backlog, and a failover would only fill a second
-   * disk.
+   * Delays a failover after an outage of the store, until the last writer has had time to renew its lease. During the delay, the method
+   * returns the host of that writer. A lease also expires when the store refuses writes. In that case the writer is still running and has
+   * the backlog, and a failover would only fill the disk of a second host.
    */
   async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
@@ -116,14 +120,15 @@ export class TakeoverCheck {
   }
 
   /**
-   * Delays the takeover from a possible original. A clone and its original often boot together, and their data does not show which is
-   * which.
+   * Delays the takeover if this host may be a clone of the last writer's host. A clone and its original often boot together, and their data
+   * does not show which of them is the original.
    */
   async #waitForOriginal(record: WriterRecord): Promise<void> {
     const { fenceFiles, clock } = this.#options;
     if (monotonicMs(clock) >= this.#waitsForOriginalUntilMs || !isPossibleOriginal(record)) return;
     const state = await fenceFiles.readState();
-    // A host with its own state directory has written here before. If that directory is a copy, `WriterFence` detects it.
+    // Do not wait if the state directory shows that this host has written to the repository before. If that directory was copied from
+    // another host, `WriterFence` detects the copy.
     if (state !== undefined && (this.#options.own !== '' || state.wrote?.host === hostname())) return;
     const [{ host, cluster }, seconds] = [record, ORIGINAL_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
@@ -158,7 +163,7 @@ export class TakeoverCheck {
     }
   }
 
-  /** Compares the local etcd with the other writer's backups, and applies the rule of `fence-rules.ts` that the result triggers. */
+  /** Compares the local etcd with the other writer's backups, and applies the matching rule from `fence-rules.ts`. */
   async #reviewFence(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
     const { cluster, writers, fenceFiles: files, signal } = this.#options;
     const end = await compareStoredEnd(await writers.openStore(), cluster, { member, signal });

@@ -14,20 +14,22 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 
-/** A daemon whose etcd has not answered for this long no longer counts as active, so a standby that reaches another member takes over. */
+/**
+ * A daemon stops counting as active when its etcd has not answered for this long. A standby that can reach another member then takes over.
+ */
 const ETCD_SILENT_MS_MAX = 300_000;
-/** A store may round its modification times to whole seconds. */
+/** The tolerance for modification times, which a store may round to whole seconds. */
 const ROUNDING_MS = 1_000;
-/** S3 refuses requests from a host whose clock is off by more than this. */
+/** The largest clock skew that is allowed for. S3 refuses requests from a host whose clock is off by more than this. */
 const SKEW_MS_MAX = 900_000;
-/** A daemon that has started during an outage of the store notices the end of the outage within this time. */
+/** The maximum time that a daemon needs to notice the end of a store outage, if the daemon started during that outage. */
 const NOTICE_MS = 40_000;
-/** A standby asks etcd every 10 s, so an older answer shows that a poll has failed. */
+/** The maximum age of etcd's last answer. A standby polls etcd every 10 s, so an older answer means that a poll has failed. */
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
  * Polls the writer records of a repository, and shares the result within this process. At Amazon S3, a listing costs as much as twelve
- * reads. So while the active writer renews its lease on time, only its record is read.
+ * reads. So while the active writer renews its lease on time, the poll reads only that writer's record instead of listing all records.
  *
  * Leases expire by the store's clock. This host's clock gives the first estimate of that time, and each observed renewal corrects the
  * estimate.
@@ -41,10 +43,10 @@ export class WriterPoll {
   #entries: WriterEntry[] = [];
   #readMs = -Infinity;
   #listedMs = -Infinity;
-  /** The difference between the store's clock and the monotonic one. */
+  /** How far the store's clock is ahead of this process's monotonic clock. */
   #storeAheadMs: number;
   #hasSeenRenewal = false;
-  /** The last outage of the store, until a writer has renewed its record. */
+  /** The last outage of the store. It is cleared when a writer renews its record. */
   #outage: { endedMs?: number } | undefined;
   #head: { seen: StandbyRecord['seen']; atMs: number } | undefined;
 
@@ -70,9 +72,9 @@ export class WriterPoll {
   }
 
   /**
-   * Returns whether an outage of the store may explain why a writer has not renewed its lease. The writer then gets the time for one
-   * renewal. The caller MUST have just used the store successfully, because the first call marks the end of the outage. A restarted host
-   * also waits in this way for its own earlier record.
+   * Returns whether a recent outage of the store may explain why a writer has not renewed its lease. After an outage, a writer gets enough
+   * time for one renewal. A restarted host allows the same time for the writer record from before its restart. The caller MUST have just
+   * used the store successfully, because the first call is taken as the end of the outage.
    */
   mayBeSilenced(record: WriterRecord, { mayHaveRestarted }: { mayHaveRestarted: boolean }): boolean {
     if (this.#outage === undefined) return false;
@@ -92,7 +94,8 @@ export class WriterPoll {
   }
 
   /**
-   * Returns that revision if the active daemon may not have recorded it: no writer renews its lease, or etcd has stopped responding since.
+   * Returns the revision that etcd last reported to this standby, if the active daemon may not have recorded that revision. This is the
+   * case when no writer is renewing its lease, or when etcd has stopped responding.
    */
   headAtRisk(): StandbyRecord['seen'] {
     if (this.#head === undefined) return undefined;
@@ -130,13 +133,13 @@ export class WriterPoll {
     return this.#entries;
   }
 
-  /** Returns all records as they are now. It reads only those that have changed. */
+  /** Lists the current writer records. Only the records that have changed since the last listing are downloaded. */
   async list(signal?: AbortSignal): Promise<WriterEntry[]> {
     const store = await this.openStore();
     const beganMs = monotonicMs(this.#clock);
     const listed = await listWriters(store, this.#cluster, { signal });
-    // A record changes from `claims` to `writes` within a second and keeps its size. A listing may not show that, so it is always read
-    // again.
+    // Always read a record in the state `claims` again. Such a record changes to `writes` within a second and keeps its size, so a listing
+    // may not reveal the change.
     const unchanged = this.#entries.filter(
       ({ key, bytes, modifiedAtMs, record }) =>
         record.state !== 'claims' &&
@@ -153,7 +156,10 @@ export class WriterPoll {
     return this.#entries;
   }
 
-  /** Gives the newest record the time for one renewal, because it may look expired only because this host's clock is fast. */
+  /**
+   * Adjusts the estimate of the store's clock so that the newest record stays valid long enough for one renewal. The record may look
+   * expired only because this host's clock is fast.
+   */
   #allowForSkew(newest: WriterEntry | undefined): void {
     if (newest?.record.state !== 'writes') return;
     const { record, modifiedAtMs } = newest;
@@ -161,7 +167,10 @@ export class WriterPoll {
     if (lacksMs > 0 && lacksMs < SKEW_MS_MAX) this.#storeAheadMs -= lacksMs;
   }
 
-  /** Corrects the estimate of the store's clock. A changed record was written between the previous read and now, which gives two bounds. */
+  /**
+   * Corrects the estimate of the store's clock from a record's modification time. A changed record was written between the previous read
+   * and now, so its time gives an upper and a lower bound for the clock difference.
+   */
   #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
     const known = this.#entries.find((one) => one.key === key)?.record;
     if (known !== undefined && !isDeepStrictEqual(known, record)) {

@@ -11,8 +11,8 @@ import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
 type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;
 
 /**
- * Wraps the stores of a daemon's services, so that each write to a repository first passes that cluster's `WriterFence`. This keeps a
- * cloned or reverted host from writing.
+ * Wraps the stores of a daemon's services, so that each write to a repository first passes that cluster's `WriterFence`. This check blocks
+ * writes from a cloned host, and from a host that was reverted to an older disk image.
  */
 export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
   const { clusters, stateDir, clock, logger } = context;
@@ -55,7 +55,10 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
   };
 }
 
-/** Reviews the fence file of a cluster, if there is one. While the store or etcd is unreachable, the fence stays. */
+/**
+ * Checks whether the fence of a cluster can be lifted, if the cluster has a fence file. While the store or etcd is unreachable, the host
+ * stays fenced.
+ */
 export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
   const fencing = await files.readFencing();
   const store = fencing && (await openStore(spec.store).catch(() => undefined));

@@ -9,27 +9,44 @@ import type { FenceState } from '../fence-rules.ts';
 
 const writerStateSchema = z.object({
   writer: z.string(),
-  /** Counter of this daemon's renewals of its writer record. A higher count in the store means that this directory is outdated. */
+  /**
+   * The number of times that this daemon has renewed its writer record. If the record in the store has a higher count, this state directory
+   * is outdated.
+   */
   count: z.number(),
-  /** The nonce of a writer record whose process is known to have ended, so that a restart need not wait for it again. */
+  /**
+   * The nonce of a writer record whose process is known to have ended. After a restart, the daemon need not wait for that process again.
+   */
   outlived: z.string().optional(),
-  /** The event stream is older than the repository, and is removed at the next start. */
+  /** Set if the event stream is older than the repository. The stream is then removed at the next start. */
   isOutdated: z.boolean().optional(),
-  /** The host and position in the last record that an active writer stored from this directory. On a clone, `host` names the original. */
+  /**
+   * The host, timeline and revision in the last writer record that an active daemon wrote with this state directory. On a cloned host,
+   * `host` names the original host.
+   */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
 export type WriterState = z.infer<typeof writerStateSchema>;
 
 const fencingSchema = z.object({
-  /** `cloned`: another process writes under this id. `diverged`: another running writer backs up a different history. */
+  /**
+   * Why the host is fenced. `cloned` means that another process writes under this host's writer id. `diverged` means that another running
+   * writer backs up a different history.
+   */
   reason: z.enum(['cloned', 'diverged']),
   host: z.string(),
   at: z.string(),
-  /** Absent in the files of version 0.6, which also fenced on a mere suspicion. */
+  /**
+   * True if the reason for the fence was confirmed. The field is absent in files from version 0.6, which also fenced a host on an
+   * unconfirmed suspicion.
+   */
   isProven: z.boolean().optional(),
-  /** The id of the etcd that had diverged. */
+  /** The cluster id of the local etcd at the time when it was found to have diverged. */
   clusterId: z.string().optional(),
-  /** The other writer's timeline, while this host is in the state `disputing`. */
+  /**
+   * The timeline of the other writer. It is set while this host is in the state `disputing`, in which the user has yet to choose between
+   * the two histories.
+   */
   disputes: z.number().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;
@@ -40,12 +57,21 @@ export function fenceStateOf(fencing: Fencing | undefined): FenceState {
   return fencing.disputes === undefined ? 'fenced' : 'disputing';
 }
 
-/** The fences that could not be saved, by their paths. A full disk must not lift them. */
+/**
+ * The fences that could not be saved, keyed by the path of their file. They are kept in memory, so that a host stays fenced even if its
+ * disk is full.
+ */
 const UNSAVED = new Map<string, Fencing>();
 
-/** The fence file and the writer's state in the state directory. Each combination of store and cluster name has its own pair of files. */
+/**
+ * Reads and writes two files in the state directory: the fence file, and the writer's state. Each combination of store and cluster name has
+ * its own pair of files.
+ */
 export class FenceFiles {
-  /** While this file exists, nothing is written to the repository. An administrator may remove it at any time. */
+  /**
+   * The path of the fence file. While the file exists, nothing is written to the repository. An administrator may remove the file at any
+   * time.
+   */
   readonly fencePath: string;
   readonly #statePath: string;
   readonly #cluster: string;
@@ -64,7 +90,10 @@ export class FenceFiles {
     return await readJson(this.#statePath, writerStateSchema);
   }
 
-  /** Saves the state, and never fails. If it cannot be saved, the file is removed, because an old state would look like a reverted disk. */
+  /**
+   * Saves the writer's state, and never fails. If the state cannot be saved, the old state file is removed. Otherwise the old state would
+   * later suggest that the disk was reverted to an older image.
+   */
   async saveState(state: WriterState): Promise<void> {
     await writeFileAtomic(this.#statePath, Buffer.from(JSON.stringify(state)))
       .catch(() => rm(this.#statePath, { force: true }))
@@ -76,7 +105,10 @@ export class FenceFiles {
     if (state !== undefined) await this.saveState({ ...state, ...change });
   }
 
-  /** Forgets that this host has been the writer, so that it cannot count as displaced. */
+  /**
+   * Forgets that this host has written to the repository. The host then no longer counts as a former writer that another host has
+   * displaced.
+   */
   async forgetOwnWrites(): Promise<void> {
     await this.updateState({ wrote: undefined });
   }
@@ -136,7 +168,10 @@ export class FenceFiles {
   }
 }
 
-/** The files are replaced atomically, so one that cannot be read counts as absent. */
+/**
+ * Reads a JSON file, and treats an unreadable file as absent. The files are replaced atomically, so a reader never sees a partly written
+ * file.
+ */
 async function readJson<Value>(path: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
   try {
     return schema.parse(JSON.parse(await readFile(path, 'utf8')));

@@ -1,18 +1,19 @@
 /**
- * Checks each write of a daemon to its repository, so that a cloned or reverted host cannot write there. `WriterFence` enforces the fence
- * file, and sets it when it detects a clone.
+ * Checks each write of a daemon to its repository, so that a cloned host, or a host that was reverted to an older disk image, cannot write
+ * there. `WriterFence` blocks writes while the fence file exists, and creates that file when it detects a clone.
  *
- * A clone has every id of its original, but not what the original writes later. So each renewal of the lease gets a random nonce and a
- * count, which is first saved in the state directory. Before a write, the daemon reads its writer record:
+ * A clone has every id of its original host, but does not have what the original writes after the cloning. So each renewal of the lease
+ * adds a random nonce and a count to the writer record. The count is first saved in the state directory. Before a write, the daemon reads
+ * its writer record from the store:
  *
  * 1. If this process wrote the record, the write is allowed.
- * 2. If another process wrote it and the lease is live, the daemon waits until the next renewal is overdue. If the record changes
- *    meanwhile, the daemon is fenced. A host with a new name also waits on an ended record, because its original may have been shut down
- *    for cloning.
- * 3. If the count is higher than the saved one, the state directory is outdated. Its backlog is discarded, and capture resumes from the
- *    repository.
+ * 2. If another process wrote the record and its lease is live, the daemon waits until the next renewal is overdue. If the record changes
+ *    meanwhile, the other process is running, and this daemon is fenced. A host with a new name waits even if the record is marked as
+ *    ended, because its original may have been shut down for cloning.
+ * 3. If the count in the record is higher than the saved count, the state directory is outdated. The backlog is discarded, and capture
+ *    resumes from the repository.
  *
- * This protects against a second process with the same writer id. `RepositoryClaim` keeps writers with different ids apart.
+ * This class protects against a second process with the same writer id. `RepositoryClaim` keeps writers with different ids apart.
  */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -44,26 +45,29 @@ export interface WriterFenceOptions {
   files: FenceFiles;
   compare: () => Promise<StoredEnd | undefined>;
   clock: Clock;
-  /** Called once before the wait for another process. */
+  /** Called once, before the daemon waits to see whether another process still renews the writer record. */
   onWaiting: (host: string) => void;
   onFenced: (refusal: EtcdOpsError) => void;
   /**
-   * Restarts the daemon if its state directory is outdated. A one-off backup omits it, because it compares its changes with the repository
-   * before it uploads any.
+   * Restarts the daemon if its state directory is outdated. A one-off backup omits this callback, because that backup compares its changes
+   * with the repository before it uploads any.
    */
   onOutdated?: (() => void) | undefined;
   /** Returns the reason why the standby election does not allow uploads yet. */
   hold?: (() => EtcdOpsError | undefined) | undefined;
-  /** Ends the wait for another process. */
+  /** Cancels the wait to see whether another process still renews the writer record. */
   signal: AbortSignal;
 }
 
-/** A check of the record is valid for this long, so that the writes of one task share it. */
+/** How long the result of checking the writer record is reused, so that the writes of one task need only one check. */
 const ADMISSION_MS = 2_000;
 const WATCH_PERIOD_MS = 5_000;
-/** After a crash, a daemon on the same host waits at most this long, even if the renewal interval is longer. */
+/** The maximum time that a daemon waits for a crashed predecessor on the same host, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
-/** This many of the last records count as written by this process, because a put that reported a failure may still have succeeded. */
+/**
+ * How many of its recent writer records this process recognises as its own. The last one is not enough, because a put that reported a
+ * failure may still have succeeded.
+ */
 const OWN_RECORDS_MAX = 64;
 
 export class WriterFence {
@@ -88,7 +92,7 @@ export class WriterFence {
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
   async admit(): Promise<void> {
-    // This is wall time, so that a machine that was suspended checks again.
+    // Use the wall clock, which keeps running while the machine is suspended, so that the check is repeated after a suspension.
     if (Math.abs(this.#options.clock.now() - this.#admittedMs) < ADMISSION_MS) return;
     await (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
   }
@@ -97,8 +101,8 @@ export class WriterFence {
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
-    // The count continues from the saved one, because a missing record may come back, as with a remounted disk, and must not look newer
-    // then.
+    // Continue from the saved count, even if the store has no record. A missing record may come back, for example when a disk is remounted,
+    // and its count must not be higher than the saved count then.
     this.#count ||= saved?.count ?? 0;
     const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
     this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
@@ -110,7 +114,7 @@ export class WriterFence {
     return encodeWriter({ ...record, ...(process && { process }), renewal, state: isRejected ? 'ended' : state });
   }
 
-  /** Fences this host if the user has settled a dispute against the history of its etcd. */
+  /** Fences this host if two hosts had diverged histories, and the user has chosen the other host's history. */
   async #fenceIfRejected(timeline: number): Promise<boolean> {
     const { store, cluster, compare } = this.#options;
     const claimant = await readClaimant(store, cluster, timeline);
@@ -120,14 +124,17 @@ export class WriterFence {
     return (await this.#applyRules({ isTimelineRejected: true, rows }, claimant.host)) !== undefined;
   }
 
-  /** Fences this host if a rule of `fence-rules.ts` says so, and then returns the error for its writes. `host` is the other writer's. */
+  /**
+   * Fences this host if a rule in `fence-rules.ts` matches the evidence, and then returns the error with which writes are refused. `host`
+   * is the host of the other writer.
+   */
   async #applyRules(evidence: FenceEvidence, host: string): Promise<EtcdOpsError | undefined> {
     const reason = findFenceRule('file', 'free', evidence)?.reason;
     if (reason === undefined) return undefined;
     const { files, clock, onFenced, onOutdated } = this.#options;
     const fencing = { reason, host, at: new Date(clock.now()).toISOString(), isProven: true };
     const refusal = files.refusal(fencing);
-    // A one-off backup saves no fence, because the other process may be the daemon of the same state directory.
+    // A one-off backup does not save a fence file, because the other process may be the daemon that uses the same state directory.
     if (onOutdated !== undefined) await files.fence(fencing).then(() => onFenced(refusal));
     return refusal;
   }
@@ -180,7 +187,8 @@ export class WriterFence {
     const ends = new Set<number>();
     const isAlive = async (): Promise<boolean> => {
       if (renewalId((await this.#readForeign()) ?? record) !== renewalId(record)) return true;
-      // New deltas with a different history reveal a running writer sooner than its next renewal would.
+      // The other process is also running if it uploads new deltas whose history differs from the local etcd. Such deltas may appear sooner
+      // than its next renewal.
       const end = mayBeClone && renewalMs > 0 ? await compare().catch(() => undefined) : undefined;
       return end !== undefined && ends.add(end.revision).size > 1 && end.rows === 'other';
     };
@@ -201,7 +209,10 @@ export class WriterFence {
   }
 }
 
-/** A task that ends with this error is handed back to its queue, so it raises no problem after the next start. */
+/**
+ * Builds the error for a daemon that is stopping. A task that ends with this error is handed back to its queue, and is not reported as
+ * failed after the next start.
+ */
 function stopping(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }

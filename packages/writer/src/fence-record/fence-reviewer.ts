@@ -21,7 +21,10 @@ import { findFenceRule, type FenceEvidence, type FenceKind } from '../fence-rule
 export interface FenceReviewerOptions {
   spec: Pick<ClusterSpec, 'name' | 'endpoints' | 'takeOver'>;
   clock: Pick<Clock, 'now'>;
-  /** The fence that this installation uses for a diverged history. With `file`, no record is set, but an existing one can still end. */
+  /**
+   * The kind of fence that this installation uses for a diverged history. With `file`, no fence record is created, but an existing fence
+   * record can still be lifted.
+   */
   fence: FenceKind;
 }
 
@@ -33,14 +36,14 @@ interface LocalEtcd {
 export interface FenceReview {
   store: ObjectStore;
   writer: string;
-  /** Undefined while this writer's etcd does not respond. */
+  /** The etcd that this writer backs up. It is undefined while that etcd does not respond. */
   etcd: LocalEtcd | undefined;
   signal: AbortSignal;
 }
 
 /**
- * Sets and lifts the fence record of a writer that waits for the lease. Without the fence, a writer whose etcd has a diverged history would
- * take over the repository as soon as the other writer pauses.
+ * Sets and lifts the fence record of a writer that is waiting for the lease. The fence bars a writer whose etcd has a diverged history.
+ * Without the fence, that writer would take over the repository as soon as the active writer pauses.
  */
 export class FenceReviewer {
   readonly #options: FenceReviewerOptions;
@@ -50,7 +53,7 @@ export class FenceReviewer {
     this.#options = options;
   }
 
-  /** Discards the observations so far, because only an uninterrupted series of them counts as evidence. */
+  /** Discards the samples of the local etcd, because only an uninterrupted series of samples counts as evidence of a divergence. */
   forget(): void {
     this.#divergence.note(undefined);
   }
@@ -70,7 +73,7 @@ export class FenceReviewer {
     const state = fence === undefined ? 'free' : 'fenced';
     const clusterId = etcd?.head.clusterId.toString(16);
     const known = this.#readRecords(other, fence, clusterId);
-    // The comparison lists the repository, so it is made only if the records alone decide nothing.
+    // Compare etcd with the backups only if no rule matches the records alone, because the comparison has to list the repository.
     const rule =
       findFenceRule('record', state, known) ??
       findFenceRule('record', state, { ...known, ...(etcd && (await this.#compare(other, etcd, state, known))) });
@@ -104,7 +107,8 @@ export class FenceReviewer {
   ): Promise<FenceEvidence> {
     if (state === 'free' && this.#options.fence !== 'record') return {};
     if (state === 'fenced' && isOtherActive !== true) return { rows: (await etcd.compare())?.rows };
-    // A writer without deltas contacts etcd only for its full snapshots, so the time of its last renewal is used instead.
+    // A writer without deltas contacts etcd only for its full snapshots, so its `seenAt` seldom changes. Use the time of its last renewal
+    // instead.
     const report = record.deltaPeriodMs === 0 ? { ...record, seenAt: new Date(modifiedAtMs).toISOString() } : record;
     return this.#divergence.isDue(report) ? { history: this.#divergence.judge(report, await etcd.compare()) } : {};
   }
@@ -117,8 +121,8 @@ export class FenceReviewer {
     const { spec, clock } = this.#options;
     const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
-    // A fleet has a new id after it has lost its NATS data, so its earlier record is also recognised by etcd's addresses. That works only
-    // if the other writer has different addresses.
+    // A fleet gets a new writer id after it has lost its NATS data. So an earlier record of this fleet is also recognised by the etcd
+    // endpoints in it. This works only if the other writer uses different endpoints.
     const isOwnEarlier = (entry: WriterEntry): boolean =>
       entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));
     const wasDisplaced = entries.some((entry) => entry.record.state !== 'claims' && isOwnEarlier(entry));

@@ -12,20 +12,24 @@ export interface FollowFenceOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   claim: ClusterClaim;
-  /** The fence that this installation uses for a diverged history. */
+  /** The kind of fence (`file` or `record`) that this installation uses for a diverged history. */
   fence: FenceKind;
   /** Returns whether this watcher, and not another one of its fleet, is responsible for the review. */
   isOurs?: () => boolean;
   signal: AbortSignal;
 }
 
-/** Reviews the fence record of a cluster while the watcher waits for the lease, until the signal is aborted. Never fails. */
+/**
+ * Regularly checks whether a cluster's fence record must be set or lifted, while the watcher is waiting for the lease. It runs until the
+ * signal is aborted, and never fails.
+ */
 export async function followFence(options: FollowFenceOptions): Promise<void> {
   const { spec, context, claim, fence, isOurs, signal } = options;
   const { bus, clock, logger } = context;
   const reviewer = new FenceReviewer({ spec, clock, fence });
   const review = async (): Promise<void> => {
-    // Without deltas there is no watch session that would notice another writer, so the review always runs until the lease is held.
+    // Normally the review runs only after the watch has noticed another writer. A cluster without deltas has no watch, so its review runs
+    // whenever the lease is not held.
     const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
     if (!waits || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);

@@ -23,7 +23,10 @@ export interface ClusterClaimOptions {
   isAlone: () => boolean;
 }
 
-/** The state of etcd at the start of a watch session. */
+/**
+ * The state of etcd at the start of a watch session. A session is one run of the watcher's capture, from connecting to etcd until the watch
+ * ends.
+ */
 export interface ObservedCluster {
   clusterId: bigint;
   headRevision: number;
@@ -31,17 +34,20 @@ export interface ObservedCluster {
   members: () => Promise<RecordedMember[] | undefined>;
 }
 
-/** Supplies what the writer record says about the etcd cluster. The claim stores these fields with each renewal, and never reads them. */
+/**
+ * Supplies the fields of the writer record that describe the etcd cluster. `ClusterClaim` stores these fields with each renewal of the
+ * lease, and never reads them.
+ */
 export interface RecordContent {
-  /** False until etcd has answered or an earlier record has been loaded. No record can be written before that. */
+  /** False until etcd has answered or an earlier writer record has been loaded. While it is false, no writer record can be written. */
   readonly isKnown: boolean;
   /** Called when a session has connected to etcd. */
   noteConnected(seen: ObservedCluster): void;
-  /** Called when a session has compared etcd with the backups, and has thereby found the timeline that it writes. */
+  /** Called when a watch session has compared etcd with the backups, and therefore knows to which timeline it writes. */
   noteCompared(seen: ObservedCluster, history: { timeline: number; isNew: boolean }): { isNewTimeline: boolean };
-  /** Called before each renewal, so that the content can continue from the stored record. */
+  /** Called before each renewal, so that the fields can be initialised from the writer record in the store. */
   load(readStored: () => Promise<WriterRecord | undefined>): Promise<void>;
-  /** Called before each write, so that the content can finish updates that need a request. */
+  /** Called before each write of the record, so that updates of the fields that need a network request can finish first. */
   settle(): Promise<void>;
   fields(): Pick<Parameters<typeof writerFacts>[1], 'cluster' | 'seenAtMs'>;
 }
@@ -49,7 +55,7 @@ export interface RecordContent {
 /** A watch that continues from the last captured revision. */
 interface Continuation {
   point: { timeline: number; revision: number };
-  /** True if etcd has the same changes at that revision as the backups. */
+  /** True if etcd has the same changes at the last captured revision as the backups. */
   isCompared?: boolean;
 }
 
@@ -61,28 +67,32 @@ interface Beginning {
 
 /** The lease expires after this many renewal intervals. */
 const MISSED_RENEWALS_MAX = 3;
-/** The first renewal is made within the renewal interval divided by this number. */
+/** Sets the maximum delay of the first renewal, which is the renewal interval divided by this number. */
 const FIRST_RENEWAL_SHARE = 20;
 const RETRIES_PER_RENEWAL = 3;
-/** After a clean stop, a waiting daemon of another cluster does not take over for this long, which leaves time for an upgrade. */
+/**
+ * The maximum grace period after a clean stop. During the grace period, a waiting daemon of another cluster does not take over, which
+ * leaves time for an upgrade.
+ */
 const RESTART_MS_MAX = 120_000;
-/** The store may be unreachable when the service stops. The lease then expires by itself. */
+/** The timeout for releasing the lease. If the store is unreachable when the service stops, the lease expires by itself. */
 const END_TIMEOUT_MS = 3_000;
 
 /**
- * Holds the lease on a repository on behalf of the watcher, and blocks capture while another writer that may back up a different etcd
- * cluster holds a lease. `RepositoryClaim` implements the protocol. This class decides when to acquire, renew and release the lease.
+ * Holds the lease on a repository on behalf of the watcher, and blocks capture while another writer holds a lease, unless that writer is
+ * known to back up the same etcd cluster. `RepositoryClaim` implements the protocol. This class decides when to acquire, renew and release
+ * the lease.
  *
- * Each watch session calls `poll`, then `enter`, and `admit` before it publishes its first change. `keep` renews the lease.
+ * Each watch session calls `poll` and then `enter`. It calls `admit` before it publishes its first change. `keep` renews the lease.
  */
 export class ClusterClaim {
   readonly #options: ClusterClaimOptions;
   #claim: RepositoryClaim | undefined;
   #writer = '';
   /**
-   * etcd's revision when another writer was first seen. If that writer stores later changes that this etcd has too, both back up the same
-   * cluster. Earlier changes do not show that, because a clone has them too. After the history has diverged, the value is infinite until
-   * the next session, because a restore may bring back those later changes.
+   * The revision of the local etcd when another writer was first seen. If the other writer uploads later changes that the local etcd also
+   * has, both writers back up the same cluster. Earlier changes are no evidence of this, because a clone has them too. Once the histories
+   * have diverged, the value is Infinity until the next watch session, because a restore may give the local etcd those later changes.
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
@@ -120,17 +130,23 @@ export class ClusterClaim {
     return this.#claim?.isHeld === true;
   }
 
-  /** True if this writer has seen another active writer, or has stepped down, since it last held the lease. */
+  /** True if, since this writer last held the lease, it has seen another active writer or has given up the lease (`stepDown`). */
   get isOpposed(): boolean {
     return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
   }
 
-  /** Renews a held lease at once, to store new content. Never fails, because `keep` repeats the renewal and reports its failure. */
+  /**
+   * Renews the lease immediately if it is held, so that new fields are stored in the writer record. Errors are ignored here, because `keep`
+   * repeats the renewal and reports its failure.
+   */
   async renewNow(signal: AbortSignal): Promise<void> {
     if (this.isHeld) await this.#renew(signal).catch(() => undefined);
   }
 
-  /** Releases the lease to a daemon that can reach the cluster, until a session captures again. Never fails. */
+  /**
+   * Releases the lease, so that a daemon that can reach the cluster can take over. The lease is not acquired again until a watch session
+   * captures again. This method never fails.
+   */
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
     const claim = await this.#open().catch(() => undefined);
@@ -150,14 +166,15 @@ export class ClusterClaim {
     if (others.length > 0) {
       this.#headAtConflict ??= seen.headRevision;
     } else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) {
-      // The existing lease is adopted without a request, because hundreds of clusters move at once when a watcher dies.
+      // Continue this fleet's existing lease without a request to the store. When a watcher dies, hundreds of clusters move to other
+      // watchers at once, and each would need a request.
       claim.adopt(this.#ageMs(own, listed));
     }
   }
 
   /**
-   * Acquires the lease before a session publishes anything. While another writer is active, a cluster without new revisions may be
-   * watched without the lease, and `admit` decides when the first change arrives.
+   * Acquires the lease before a watch session publishes any change. There is one exception: while another writer is active, a cluster
+   * without new revisions may be watched without the lease. `admit` then decides about the lease when the first change arrives.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
   async enter(next: Continuation | Beginning, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
@@ -165,7 +182,10 @@ export class ClusterClaim {
     await ('point' in next ? this.#continueHistory(next, seen, signal) : this.#beginHistory(next, seen, signal));
   }
 
-  /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is active that may back up another cluster. */
+  /**
+   * Acquires the lease, unless it is already held.
+   * @throws EtcdOpsError REPOSITORY_IN_USE while another writer is active and may be backing up a different cluster.
+   */
   async admit(signal: AbortSignal): Promise<void> {
     if (!this.isHeld) await this.#acquire('unproven', signal);
   }
@@ -176,7 +196,8 @@ export class ClusterClaim {
    */
   async keep(signal: AbortSignal, isOurs: () => boolean = () => true): Promise<void> {
     const { context, renewMs, logger, content } = this.#options;
-    // The first renewal comes early, because the record may still say that the writer has ended. Jitter spreads the renewals of a fleet.
+    // Make the first renewal early, because the stored record may still say that this writer has ended. A random delay keeps the clusters
+    // of a fleet from renewing at the same time.
     let soonMs = renewMs() / FIRST_RENEWAL_SHARE;
     for (let pauseMs = soonMs * Math.random(); !signal.aborted;) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
@@ -195,17 +216,22 @@ export class ClusterClaim {
           logger.debug({ reason: describeError(error) }, 'Could not renew the writer record');
         }
       }
-      // A failed renewal is retried early, because a clone or a standby waits for only one interval after an outage of the store.
+      // Retry a failed renewal early. After an outage of the store, a clone or a standby waits for only one renewal interval before it
+      // takes over.
       if (this.#failedRenewals > failedBefore) pauseMs = Math.min(pauseMs, renewMs() / RETRIES_PER_RENEWAL);
     }
   }
 
-  /** Ends this watcher's part. The lease is released only if `isLast` says that the whole fleet is shutting down. */
+  /**
+   * Called when this watcher stops handling the cluster. The lease belongs to the whole fleet, so it is released only if `isLast` says that
+   * the fleet is shutting down.
+   */
   async leave({ isLast }: { isLast: boolean }): Promise<void> {
     const claim = this.#claim;
     if (claim?.isHeld !== true) return;
     const { bus } = this.#options.context;
-    // If NATS came back without its data, this fleet has a new id, and would wait for its own old lease to expire.
+    // Also release the lease if NATS came back without its data. The fleet then has a new writer id, and would otherwise wait for the lease
+    // under its old id to expire.
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
@@ -234,8 +260,8 @@ export class ClusterClaim {
   }
 
   /**
-   * Notes in the writer record that the user has removed the cluster. Otherwise only NATS would know that, and its data may be lost.
-   * The lease is kept, because the last delta is still to be uploaded.
+   * Notes in the writer record that the user has removed the cluster. Otherwise the removal would be recorded only in NATS, which may lose
+   * its data. The lease is kept, because the last delta still has to be uploaded.
    */
   async #recordRemoval(): Promise<void> {
     const { context, spec } = this.#options;
@@ -253,7 +279,7 @@ export class ClusterClaim {
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
-    // While another writer is active, or after stepping down, only a session may acquire the lease.
+    // While another writer is active, or after `stepDown`, a renewal must not acquire the lease. Only a watch session may do that.
     if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
     const { content } = this.#options;
     const claim = await this.#open();
@@ -274,7 +300,7 @@ export class ClusterClaim {
     return nowMs - own.modifiedAtMs;
   }
 
-  /** Returns the claim under the fleet's current id. That id changes when NATS loses its data. */
+  /** Returns the `RepositoryClaim` for the fleet's current writer id. The id changes when NATS loses its data. */
   async #open(): Promise<RepositoryClaim> {
     const { spec, context, logger, renewMs, isAlone, content } = this.#options;
     const writer = await fleetId(context.bus);
@@ -292,7 +318,8 @@ export class ClusterClaim {
       clock: context.clock,
       onProblem: (reason) => {
         this.#failedRenewals++;
-        // The request id is removed, because it would make each repetition of a failure look new.
+        // Remove the request id from the reason. The id differs for each request, so every repetition of a failure would be logged as a new
+        // failure.
         const problem = reason.replace(/, request \S+/, '');
         if (problem !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
         this.#lastLoggedProblem = problem;

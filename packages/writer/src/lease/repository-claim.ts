@@ -26,13 +26,14 @@ import { repositoryInUse } from './repository-in-use.ts';
 /**
  * How the local etcd relates to the history in the repository:
  *
- * - `same-cluster`: etcd has changes that another writer captured after this writer began to check, so both back up the same cluster.
- * - `unproven`: nothing contradicts the backups, but a clone looks the same until a client writes to it.
+ * - `same-cluster`: the local etcd has changes that another writer captured after this writer first saw it. So both writers back up the
+ *   same cluster.
+ * - `unproven`: the local etcd matches the backups. It may still be a clone, because a clone also matches until a client writes to it.
  * - `other-history`: etcd does not continue the backups.
  */
 export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 
-/** The fields of a record that describe the writer and the cluster; the claim sets the others. */
+/** The fields of a writer record that describe the writer and the cluster. `RepositoryClaim` sets the other fields. */
 export type WriterFacts = Omit<
   WriterRecord,
   'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former'
@@ -40,12 +41,12 @@ export type WriterFacts = Omit<
 
 export interface RepositoryClaimOptions {
   store: ObjectStore;
-  /** Called each time a record is written. */
+  /** Returns the current values of the descriptive fields. It is called each time the writer record is written. */
   facts: () => WriterFacts;
   /** TTL of a record since its last renewal. */
   ttlMs: () => number;
   clock: Clock;
-  /** Called when the store does not accept the record. Other writers cannot detect this writer then. */
+  /** Called when the store does not accept the writer record. Without the record, other writers cannot detect this writer. */
   onProblem?: (reason: string) => void;
   /** A clock that never goes back, in milliseconds. */
   monotonicMs?: () => number;
@@ -53,9 +54,12 @@ export interface RepositoryClaimOptions {
 
 /** TTL of a record in the state `claims`. */
 const CLAIM_TTL_MS = 30_000;
-/** The pause before a competing claim is checked again. By then, a writer that began earlier has stored its record. */
+/** The pause before a competing claim is checked again. It gives a writer that began earlier enough time to store its record. */
 const SETTLE_MS = 2_000;
-/** The comparison of clocks has a short timeout, because it must delay neither capture nor the next renewal. */
+/**
+ * The timeout for reading the record's modification time, to compare this host's clock with the store's. It is short, because the
+ * comparison must delay neither capture nor the next renewal.
+ */
 const STAT_TIMEOUT_MS = 3_000;
 
 /**
@@ -63,8 +67,9 @@ const STAT_TIMEOUT_MS = 3_000;
  * with a TTL in the store, so no conditional put is needed. The record goes from `claims` (checking for other writers) to `writes` to
  * `ended`.
  *
- * Each writer stores its claim before it looks for others. If two start at the same time, at least one therefore sees the other, and the
- * lower id continues. Expiry is judged by the store's clock, which this writer derives from the modification time of its own record.
+ * Each writer stores its claim before it looks for other writers. So if two writers start at the same time, at least one sees the other,
+ * and the writer with the lower id continues. Records expire by the store's clock. This writer derives the store's time from the
+ * modification time of its own record.
  */
 export class RepositoryClaim {
   readonly #options: RepositoryClaimOptions;
@@ -74,13 +79,16 @@ export class RepositoryClaim {
   #heldUntilMs = -Infinity;
   /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
   #wallAheadMs = 0;
-  /** Whether this writer's record was written since it was adopted. */
+  /** False after `adopt` has continued an existing lease, until this writer has written its record again. */
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
-  /** This writer's record from before its first write; null when there was none. */
+  /** The record that the store had for this writer before this object first wrote it, or null if there was none. */
   #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
-  /** True since another active writer was found. This writer then also waits for a writer that is only restarting. */
+  /**
+   * True once the lease was refused because another writer was active. From then on, this writer also waits for a writer that may only be
+   * restarting.
+   */
   #wasRefused = false;
   /** Difference between the store's clock and the monotonic clock. */
   #storeAheadMs: number | undefined;
@@ -92,7 +100,7 @@ export class RepositoryClaim {
 
   /** True while this writer's lease is valid, so that no other writer can have started. */
   get isHeld(): boolean {
-    // The monotonic clock stops while the machine is suspended, so either clock can end the lease.
+    // Check both clocks, because the monotonic clock stops while the machine is suspended. The lease has expired if either clock says so.
     return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
   }
 
@@ -113,8 +121,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Continues an existing lease without a request. The caller's listing must show this writer's record with this age, and no other live
-   * one.
+   * Continues an existing lease without a request to the store. The caller must have listed the writer records. In that listing, this
+   * writer's record must have the age `ageMs`, and no other record may be live.
    */
   adopt(ageMs: number): void {
     this.#isConfirmed = false;
@@ -123,8 +131,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Claims the repository, or continues to write to it.
-   * @throws EtcdOpsError REPOSITORY_IN_USE while another writer is running there that may belong to another cluster; STORE_..., CANCELLED.
+   * Acquires the lease on the repository, or keeps the lease if it is already held.
+   * @throws EtcdOpsError REPOSITORY_IN_USE while another writer is running and may belong to another cluster; STORE_..., CANCELLED.
    */
   async take(kinship: Kinship, signal?: AbortSignal): Promise<void> {
     if (this.isHeld && kinship !== 'other-history') return;
@@ -132,20 +140,22 @@ export class RepositoryClaim {
     const found = await this.others(signal, { returning });
     const rivals = this.#rivalsIn(found, kinship);
     if (this.isHeld) {
-      // Two writers of one cluster may notice its restore at the same time. The older writer starts the new timeline, and the other
-      // follows.
+      // Two writers of one cluster may notice at the same time that the cluster was restored. The writer that has been active for longer
+      // starts the new timeline, and the other writer follows it.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
       if (senior.length > 0) throw this.#inUse(senior);
       return;
     }
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
     if (found.some(({ fence }) => fence !== undefined)) {
-      // A fence record that stayed would block this writer again after the next outage.
+      // Lift the fence record if the writers back up the same cluster. Otherwise the record would block this writer again after the next
+      // outage.
       const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
       if (rule?.to !== 'free') throw this.#inUse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     }
-    // Without a record of its own, this writer can only estimate the store's time. The check after the claim then decides.
+    // Refuse early only if the store's time is known. Without a record of its own, this writer can only estimate that time, so it stores a
+    // claim and lets `#confirmClaim` decide.
     if (isBlocked && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
     await this.#write('claims', signal);
     try {
@@ -161,7 +171,8 @@ export class RepositoryClaim {
   async renew(signal?: AbortSignal): Promise<void> {
     if (!this.isHeld) return await this.take('unproven', signal);
     if (!this.#isConfirmed) {
-      // The adopted record may be from a clean shutdown, and another writer may have taken over right after it.
+      // Check for other writers before the first renewal of an adopted lease. The adopted record may have been left by a clean shutdown,
+      // and another writer may have taken over right afterwards.
       const rivals = this.#rivalsIn(await this.others(signal), 'unproven');
       if (rivals.length > 0) {
         this.#heldUntilMs = -Infinity;
@@ -191,8 +202,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Returns the records of other writers that may be running, and with `returning` also of those that may only be restarting. For a writer
-   * with a fence record, the last other writer is always included.
+   * Returns the records of other writers that may be running. With `returning`, it also returns the records of writers that may only be
+   * restarting. If this writer has a fence record, the most recent other writer is always included.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async others(signal?: AbortSignal, { returning = this.#wasRefused } = {}): Promise<WriterEntry[]> {
@@ -258,7 +269,7 @@ export class RepositoryClaim {
     };
   }
 
-  /** Reads the record that this writer left before, once. */
+  /** Reads the record that this writer wrote in an earlier run. The record is read only at the first call. */
   async #loadPreviousRecord(signal: AbortSignal | undefined): Promise<void> {
     if (this.#previousRecord !== undefined) return;
     this.#previousRecord =
@@ -272,21 +283,21 @@ export class RepositoryClaim {
   }
 
   /**
-   * Renews the lease and measures the clock skew. A changed skew is stored at once, because a restore on another host can read it only
-   * there.
+   * Renews the lease, and measures the skew between this host's clock and the store's. A changed skew is written to the record at once,
+   * because a restore on another host can learn the skew only from that record.
    */
   async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
     const { store, facts } = this.#options;
     const began = await this.#write('writes', signal);
     if (began === undefined || !this.#meter.isDue) return;
-    // After a failure the comparison stays due, so the next renewal repeats it.
+    // If this request fails, the comparison of the clocks remains due, and the next renewal repeats it.
     const asked = store.stat(writerKey(facts())).catch(() => undefined);
     const stored = await withTimeout(asked, STAT_TIMEOUT_MS, { signal });
     const hasChanged = stored !== undefined && this.#meter.note(began, stored.modifiedAtMs);
     if (hasChanged && this.isHeld) await this.#write('writes', signal);
   }
 
-  /** Writes the record. If that has renewed the lease, it returns the time at which the request began. */
+  /** Writes the writer record. If the write has renewed the lease, returns the time at which the request began. */
   async #write(
     state: WriterRecord['state'],
     signal?: AbortSignal,
@@ -302,7 +313,8 @@ export class RepositoryClaim {
       this.#storeAheadMs = undefined;
     } catch (error) {
       if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
-      // The store of a daemon refuses all writes while another process uses this writer's id.
+      // This error comes from the daemon's fence check (`fencedStore`), which refuses all writes while another process uses this writer's
+      // id.
       if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         this.#heldUntilMs = -Infinity;
         this.#wasRefused = true;
@@ -321,7 +333,10 @@ export class RepositoryClaim {
     return { wallMs, monotonicMs: atMs };
   }
 
-  /** Withdraws a refused claim. The earlier record is put back, because it shows which timeline belongs to this cluster. */
+  /**
+   * Withdraws a claim after the lease was refused. This writer's earlier record is put back, because that record shows which timeline
+   * belongs to this cluster.
+   */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
     const key = writerKey(facts());
@@ -329,7 +344,7 @@ export class RepositoryClaim {
     this.#writtenAtMs = this.#monotonicMs();
     const undone =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
-    // A claim that may not be deleted, or that is locked, expires.
+    // Ignore errors. If the claim cannot be deleted, because of a missing permission or an object lock, it expires by itself.
     await undone.catch(() => undefined);
   }
 
@@ -340,8 +355,8 @@ export class RepositoryClaim {
 }
 
 /**
- * Returns the last revision seen on the previous timeline. A revision that the new timeline has too is ignored, because it may have been
- * seen after the restore.
+ * Returns the last revision that was seen on the previous timeline, before a restore. A revision that the new timeline also has is ignored,
+ * because that revision may have been seen after the restore.
  */
 function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
   const { timeline, headRevision = 0, seenAt, due } = before;

@@ -34,28 +34,32 @@ export interface GuardedFull {
 /** How a new full snapshot compares with the existing backups. */
 export interface FullAgainstHistory {
   timeline: number;
-  /** This is the revision of the snapshot. */
+  /** The revision of the new full snapshot. */
   revision: number;
   /** The last revision that was backed up before this snapshot. */
   anchor: { revision: number } | undefined;
-  /** True if the snapshot contains the changes that were backed up for that revision. */
+  /** True if the snapshot has the same changes at the `anchor` revision as the backups. */
   compared: boolean;
   isWatched: boolean;
 }
 
-/** The TTL of the lease that a full snapshot acquires for a cluster without deltas. The watchers renew it afterwards. */
+/** The TTL of the lease that is acquired before a full snapshot of a cluster without deltas. The watchers renew the lease afterwards. */
 const UNWATCHED_TTL_MS = 180_000;
-/** A one-off snapshot waits for two deltas of the active writer. The wait is capped, because a repair may depend on the snapshot. */
+/**
+ * Limits for the wait of a one-off snapshot, which gives the active writer time to upload two deltas. The wait is capped, because a repair
+ * may depend on the snapshot.
+ */
 const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
 /**
- * For each cluster without deltas, its revision when another writer was first seen. A clone has the earlier changes too, so only later ones
- * count.
+ * For each cluster without deltas, the revision of the cluster when another writer was first seen. Only later changes can show that both
+ * writers back up the same cluster, because a clone has the earlier changes too.
  */
 const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
 
 /**
  * Checks the lease before a full snapshot is uploaded. While another writer is active, the snapshot is allowed only if it adds no new
- * revision, or if both writers are shown to back up the same cluster. Without deltas no watcher acquires the lease, so this function does.
+ * revision, or if both writers are shown to back up the same cluster. For a cluster without deltas, no watcher acquires the lease, so this
+ * function acquires it.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
  */
 export async function guardFull(full: FullAgainstHistory, options: GuardedFull): Promise<void> {
@@ -83,7 +87,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   await claim.take('same-cluster', signal);
 }
 
-/** Returns the error for a full snapshot that does not continue the backups, if those belong to another active writer. */
+/** Returns the error for a full snapshot that does not continue the existing backups, if another writer is active in the repository. */
 export async function refusalOfForeignCluster(options: GuardedFull): Promise<Error | undefined> {
   try {
     const rivals = await findRivals(options, { returning: true });
@@ -103,8 +107,8 @@ async function findRivals({ spec, bus, store, clock, signal }: GuardedFull, { re
 }
 
 /**
- * For clusters without deltas, returns whether the other writer has uploaded a full snapshot since the first check, and this snapshot
- * contains its changes.
+ * Returns whether two writers of a cluster without deltas back up the same cluster. The other writer must have uploaded a full snapshot
+ * since the first check, and the new snapshot must contain the changes from that upload.
  */
 function provesOneCluster(
   { revision, anchor, compared, isWatched }: FullAgainstHistory,
@@ -119,9 +123,9 @@ function provesOneCluster(
 }
 
 /**
- * Returns whether the repository's writer backs up the cluster of this snapshot. The snapshot must contain the last uploaded changes, and
- * the writer must soon reach the snapshot's revision. A modified clone fails the first test if the original is busy, and the second if the
- * original is idle.
+ * Returns whether the repository's active writer backs up the same cluster from which this snapshot was taken. There are two tests: the
+ * snapshot must contain the last uploaded changes, and the writer's uploads must soon reach the snapshot's revision. A clone that has
+ * received its own writes fails the first test if the original cluster is busy, and the second test if the original is idle.
  */
 async function isCapturedByWriter(
   { revision, timeline, compared, isWatched }: FullAgainstHistory,

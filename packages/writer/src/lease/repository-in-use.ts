@@ -8,7 +8,9 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 
-/** Returns the error that names both writers, and says how this writer's wait for the lease can end. */
+/**
+ * Builds the error for a repository that another writer is using. The error names both writers, and says how this writer can get the lease.
+ */
 export function repositoryInUse(
   store: Pick<ObjectStore, 'description'>,
   own: Pick<WriterRecord, 'cluster' | 'host' | 'clusterId' | 'endpoints'>,
@@ -18,7 +20,7 @@ export function repositoryInUse(
   const { record, fence } = newestFirst.find((rival) => rival.fence !== undefined) ?? newestFirst[0]!;
   const { cluster } = own;
   const minutes = Math.ceil(record.ttlMs / 60_000);
-  // Equal cluster ids do not show that the clusters are the same, because clusters with default names share their ids.
+  // Equal cluster ids do not prove that the clusters are the same, because separate clusters that use etcd's default names get the same id.
   const isMaybeSame = record.clusterId === own.clusterId;
   const joining = isMaybeSame
     ? 'If both daemons back up the same cluster, this daemon also starts backing it up after the other daemon has uploaded its next changes. Otherwise, give'

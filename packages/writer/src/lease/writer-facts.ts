@@ -7,8 +7,8 @@ export interface WriterOfCluster {
   /** Id of the installation, a single daemon or a fleet of services, that writes the backups. */
   writer: string;
   /**
-   * True if the installation is this one process. The record then names the process, so that a successor on this machine can see that it
-   * has ended, and need not wait for the record to expire.
+   * True if the installation consists of only this process. The writer record then names the process. A successor on this machine can check
+   * that the process has ended, and need not wait for the record to expire.
    */
   isAlone: boolean;
   seenAtMs: number;

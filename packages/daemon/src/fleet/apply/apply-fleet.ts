@@ -89,7 +89,7 @@ export async function applyFleet(
     requireNatsRoom(plan);
     return changesOf(plan.clusters);
   }
-  // Streams that an earlier version created may have other outdated settings besides their size.
+  // Update the other settings of the streams too, because streams that an earlier version created may be outdated in more than their size.
   const onReserved = async (): Promise<void> => {
     if (ops !== undefined) await ensureTopology(ops, { part: 'ops' });
     await ensureTopology(core, { part: ops === undefined ? 'all' : 'core' });
@@ -97,7 +97,7 @@ export async function applyFleet(
   };
   const changes = await reconcileFleet({ core, ops }, desired, { review, onReserved });
   await recordApply(core).catch((error: unknown) => {
-    // The NATS permissions of version 0.7 do not allow writing this record.
+    // Ignore a denial, because the NATS permissions of version 0.7 do not allow recording the outcome of `apply`.
     if (!isNotPermitted(error)) throw error;
   });
   return changes;
@@ -110,13 +110,14 @@ export async function applyFleet(
 export async function recordApplyFailure(options: ApplyFleetOptions, failure: LastApply['failure']): Promise<void> {
   const empty: Fleet = { settings: { version: 1 }, clusters: [], unsized: [] };
   await using core = await connectForApply(options, empty);
-  // Without streams, the services would never become ready, and could not report the failure.
+  // On a new NATS, create the streams first. Without streams, the services would never become ready, and could not report the failed
+  // `apply`.
   const isNew = await fleetId(core).then(() => false, isStreamMissing);
   if (isNew) await applyFleet({ ...options, prune: false }, empty, () => undefined);
   await recordApply(core, failure);
 }
 
-/** Connects to NATS as the role that `apply` has in the account that contains the event streams. */
+/** Connects to the NATS account that contains the event streams, as the NATS user that `apply` needs there. */
 export async function connectForApply(options: NatsOptions, fleet: Fleet): Promise<Bus> {
   return await connect(options, fleet, 'operator');
 }

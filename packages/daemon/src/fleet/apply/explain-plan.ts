@@ -125,7 +125,8 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
   for (const [before, steps] of Map.groupBy(scaled, (step) => step.before!.replicas)) {
     add('change', steps, [{ path: ['replicas'], before, after: replicas }], [explainReplicas(replicas)]);
   }
-  // A changed eventBytesMax is already shown in the cluster's entry. Any other difference in size was made outside etcd-ops.
+  // Find the streams whose size changes because of a changed eventBytesMax, which the cluster's entry already shows. If any other stream
+  // has a different size, it was resized outside etcd-ops.
   const resized = new Set(
     clusters
       .filter(({ before, after }) => before?.spec?.eventBytesMax !== after?.eventBytesMax)

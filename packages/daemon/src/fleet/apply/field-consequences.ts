@@ -136,7 +136,10 @@ export async function explainChange(change: SpecChange): Promise<LocalizedText[]
   return [...texts.values()];
 }
 
-/** Describes the consequences of `cluster edit`, which warns only about backups that are left behind or that need a different key. */
+/**
+ * Describes the consequences of `cluster edit`. Unlike the plan of `apply`, it warns only about backups that stay in a former store, and
+ * backups that need a different key.
+ */
 export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after } = change;
   return [
@@ -145,7 +148,7 @@ export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> 
   ];
 }
 
-/** Describes where the backups that the fleet no longer manages remain, and which keys decrypt them. */
+/** Describes the backups that the fleet stops managing: in which store they remain, and which keys decrypt them. */
 export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['stores']): Promise<LocalizedText[]> {
   const stored = await stores.readBackups(spec);
   const count = stored && fullsAndDeltas(stored.fulls, stored.deltas);
@@ -239,7 +242,8 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   }
   const next = await readFingerprints(after);
   const used = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
-  // A restorer may have any one of the new keys. So the old keys are still needed for a backup unless every new key can decrypt it.
+  // Each restorer may have only one of the new keys, and it is unknown which one. So the old keys are still needed for a backup unless
+  // every new key can decrypt it.
   const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
   if (keys !== undefined) {
     texts.push({
@@ -259,7 +263,8 @@ async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly s
 }
 
 /**
- * Lists the keys that are needed, as "A or B, and of C". Each set holds the recipients of some backups, and any one of them decrypts those.
+ * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each set has the recipients of a group of backups.
+ * The key of any one recipient in a set decrypts that group.
  */
 function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
   const used = sets.filter((set) => set.length > 0);

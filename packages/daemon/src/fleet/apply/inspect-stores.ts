@@ -26,7 +26,10 @@ export interface StoredBackups {
 
 export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | 'timezone'>;
 
-/** Reads the facts about stored backups that the plan of `apply` shows. Each result is undefined if this host cannot read the store. */
+/**
+ * Reads information about the existing backups, for the plan that `apply` shows. Each result is undefined if this host cannot read the
+ * store.
+ */
 export class StoreInspector {
   /** The stores that have failed. They are not queried again for each of their clusters. */
   readonly #failed = new Set<string>();

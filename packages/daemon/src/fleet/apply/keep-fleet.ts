@@ -6,9 +6,12 @@ import { readSpecs } from '../read-specs.ts';
 const CHECK_PERIOD_MS = 5_000;
 
 export interface KeepFleetOptions {
-  /** Applies the fleet file, and also registers the `added` clusters, which commands such as `cluster add` had registered. */
+  /**
+   * Applies the fleet file. It also registers the `added` clusters again, which are not in the file because commands such as `cluster add`
+   * registered them.
+   */
   setUp: (added: readonly ClusterSpec[]) => Promise<void>;
-  /** Called for each failure. The next check retries. */
+  /** Called for each failure. The failed work is retried at the next check. */
   onFailure: (error: unknown) => void;
   clock?: Clock;
   signal: AbortSignal;

@@ -13,14 +13,15 @@ import type { Accounts, DesiredFleet, ObservedFleet } from './observe-fleet.ts';
 
 const MIB = 1024 * 1024;
 /**
- * Smaller sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. Later runs
- * recognise and keep them. They are deliberately not round, so that a size that a user removes from the file still returns to the default.
+ * Smaller sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. A later `apply`
+ * recognises these sizes and keeps them. The numbers are deliberately not round, so that a size that a user chose is not mistaken for one
+ * of them. When the user removes that size from the file, the stream returns to the default.
  */
 const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
 
 export interface ClusterStep {
   name: string;
-  /** `keep`: registered, missing from the file, and not pruned. */
+  /** What `apply` does with the cluster. `keep` is for a registered cluster that is missing from the file, but is not pruned. */
   action: 'add' | 'change' | 'remove' | 'keep' | 'none';
   before?: ListedSpec | undefined;
   after?: ClusterSpec;
@@ -46,7 +47,10 @@ export interface FleetPlan {
   reduced?: { clusters: string[]; bytesMax: number };
   /** The streams that keep their size, because they contain more data than the desired size allows. */
   overfull: { cluster: string; bytes: number }[];
-  /** Set if the plan needs more than the `roomBytes` available. It would fit with an `eventBytesMax` of `fittingBytes` per cluster. */
+  /**
+   * Set if the plan needs more JetStream storage than the available `roomBytes`. The plan would fit if each cluster had an `eventBytesMax`
+   * of `fittingBytes`.
+   */
   shortage?: { roomBytes: number; fittingBytes: number };
 }
 

@@ -54,7 +54,7 @@ export async function findUnregistered(
   return { unregistered, warnings };
 }
 
-/** Warns about the things in NATS that the plan does not handle. */
+/** Warns about what the plan does not handle in NATS: a second account, streams with only one replica, and clusters of an earlier NATS. */
 export function natsWarnings(
   bus: Bus,
   { observed, replicas, streams }: FleetPlan,
@@ -64,8 +64,8 @@ export function natsWarnings(
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
   const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
-  // A missing jobs bucket is the only sign of a second account. The sign appears once: a run without the OPS user creates the bucket in
-  // this account.
+  // The jobs bucket belongs to the OPS account, so its absence here is the only sign that a second account exists. The sign appears only
+  // once, because an `apply` without the OPS user then creates the bucket in this account.
   if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
       en: 'If this fleet has a second NATS account, the streams in that account keep their current sizes and replica counts. Add --nats-ops-nkey to update them too.',
@@ -91,7 +91,10 @@ export function natsWarnings(
   return warnings;
 }
 
-/** Warns about settings in the fleet file that configure a process, and so are not passed to the services through NATS. */
+/**
+ * Warns about settings in the fleet file that `apply` ignores. They configure a process instead of a cluster, so they are not passed to the
+ * services through NATS.
+ */
 export function ignoredSettings({ version: _version, nats: _nats, ...others }: Fleet['settings']): LocalizedText[] {
   const names = Object.keys(others);
   if (names.length === 0) return [];

@@ -34,7 +34,8 @@ export interface ReconcileHooks {
 }
 
 /**
- * Runs the steps above until the observed state equals the desired state, and returns the changed clusters.
+ * Repeats the five steps that are listed at the top of this file until the observed state equals the desired state, and returns the changed
+ * clusters.
  * @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other processes keep changing the fleet.
  */
 export async function reconcileFleet(
@@ -70,7 +71,10 @@ export async function reconcileFleet(
   }
 }
 
-/** Runs steps 1 to 3, and returns the plan for which the streams have been reserved. @throws NatsCapacityError */
+/**
+ * Reads the fleet's state, lets the caller review the plan, and reserves storage for the streams. Returns that plan.
+ * @throws NatsCapacityError
+ */
 export async function reserveFleet(
   accounts: Accounts,
   desired: DesiredFleet,

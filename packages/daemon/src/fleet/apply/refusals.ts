@@ -39,7 +39,10 @@ export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan):
   );
 }
 
-/** @throws NatsCapacityError if a smaller stream would drop changes. */
+/**
+ * Rejects a plan in which a stream holds more data than its new size limit allows.
+ * @throws NatsCapacityError, because the smaller stream would drop changes.
+ */
 export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   if (overfull.length === 0) return;
   const held = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');

@@ -35,7 +35,7 @@ export async function planWithinRoom(
     const roomBytes = await measureRoom(accounts.core, plan.neededBytes, plan.replicas);
     if (roomBytes === undefined) return { ...plan, isRoomUnknown: true };
     if (roomBytes >= plan.neededBytes) break;
-    // A concurrent run may have used the missing storage to create these same streams, so plan again.
+    // The storage may be short because a concurrent `apply` has just created the same streams. So read the state and plan again.
     const again = planFleet(await observeFleet(accounts, desired), desired);
     if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
       return planFleet(again.observed, desired, roomBytes);
@@ -46,8 +46,8 @@ export async function planWithinRoom(
 }
 
 /**
- * Sets the size and replicas of every stream in a plan, and rolls back after a failure. New streams that belong to no cluster are kept,
- * because services may already use them.
+ * Sets the size and replicas of every stream in a plan, and rolls back after a failure. The rollback does not delete new streams that all
+ * clusters share, because services may already use them.
  * @returns undefined on success. If JetStream ran out of storage, `roomBytes` is what was available for this plan.
  */
 export async function reserveStreams(
@@ -68,8 +68,8 @@ export async function reserveStreams(
       try {
         for (const one of done.toReversed()) await rollBackStep(accounts[one.account]!, one);
       } catch {
-        // The rollback failed because NATS is unreachable. The next run finds these streams, so report the original error, which names the
-        // cause.
+        // The rollback failed because NATS is unreachable. Report the original error, which names the cause. The next `apply` finds the
+        // streams that were not rolled back.
         throw error;
       }
       if (!isFull) throw error;
@@ -96,7 +96,7 @@ function rankOf(step: StreamStep): number {
 async function rollBackStep(bus: Bus, { name, before }: StreamStep): Promise<void> {
   if (before !== undefined) return await ensureStreamSize(bus, name, before);
   const cluster = clusterOfStream(name);
-  // Another run may have registered this cluster meanwhile.
+  // Keep the stream if another `apply` has registered this cluster in the meantime.
   if (cluster === undefined || (await clusterSpecs(bus).get(clusterKey(cluster))) !== undefined) return;
   if ((await streamFacts(bus, cluster)).lastSequence === 0) await removeEventStream(bus, cluster);
 }
