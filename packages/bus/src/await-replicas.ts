@@ -3,14 +3,15 @@ import type { Bus } from './connection.ts';
 import { retryRead } from './retry-read.ts';
 
 /**
- * How long new replicas may take to catch up. An event stream is nearly empty while uploads work, so a healthy NATS cluster needs only
- * seconds.
+ * How long new replicas may take to catch up. A healthy NATS cluster needs only seconds, because an event stream is nearly empty as long as
+ * uploads succeed.
  */
 const CATCH_UP_MS = 120_000;
 
 /**
  * Waits until a stream has a leader, and its replicas on the running nodes have caught up. NATS confirms a higher replica count before the
- * new replicas have any data. Until they do, NATS drops requests, and a consumer on a new replica sees an empty stream.
+ * new replicas have any data. Until the new replicas have caught up, NATS drops requests, and a consumer on a new replica sees an empty
+ * stream.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
  */
 export async function awaitReplicas(bus: Bus, name: string): Promise<void> {

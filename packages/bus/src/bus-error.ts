@@ -63,7 +63,7 @@ export function apiErrorText(error: unknown): string {
   return description ?? (error instanceof Error ? error.message : String(error));
 }
 
-/** Go's texts of ENOSPC, EDQUOT, EROFS and EIO, which nats-server passes on. */
+/** Matches the messages with which Go describes ENOSPC, EDQUOT, EROFS and EIO. nats-server includes these messages in its errors. */
 export const DISK_ERRORS = /no space left on device|quota exceeded|read-only file system|input\/output error/;
 
 /** Returns whether nats-server reported that it could not write to its disk. */

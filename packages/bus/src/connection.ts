@@ -184,7 +184,7 @@ export class Bus implements AsyncDisposable {
 
   /** Lets requests in flight finish, then closes. */
   async drain(): Promise<void> {
-    // Draining needs replies from the server, so it would never finish without a connection.
+    // Without a connection, close at once. Draining needs replies from the server, so it would never finish.
     if (this.nc.isClosed() || this.nc.isDraining() || !this.connected) return this.close();
     await this.nc.drain().catch(() => this.close());
   }
@@ -230,17 +230,19 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
   return {
     servers,
     name: options.name,
-    // By default, the client gives up after ten attempts, and takes minutes to detect an unresponsive server.
+    // Override the client's defaults. By default, it gives up reconnecting after ten attempts, and takes minutes to detect an unresponsive
+    // server.
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
     reconnectJitter: 100,
     pingInterval: stretched(options.pingIntervalMs ?? PING_INTERVAL_MS),
     maxPingOut: 2,
     timeout: stretched(options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS),
-    // Recording a stack trace for every request costs more than the request.
+    // Turn off the stack trace that the client records for every request, because recording it costs more than the request itself.
     noAsyncTraces: true,
     ...(token === undefined ? {} : { token }),
-    // If `user` were passed together with an authenticator, the client would send the user name without the password from the file.
+    // Omit `user` if there is a password file. If `user` were passed together with an authenticator, the client would send the user name
+    // without the password from the file.
     ...(user === undefined || passwordFile !== undefined ? {} : { user }),
     ...(pass === undefined ? {} : { pass }),
     ...(inboxPrefix === undefined ? {} : { inboxPrefix }),

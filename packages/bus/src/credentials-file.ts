@@ -51,7 +51,7 @@ function lineOf(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
 }
 
 function secretOf(secret: string, onSecret: OnSecret | undefined): string {
-  // A file that is being rewritten in place is briefly empty.
+  // Treat an empty file as unreadable, because a file that is being rewritten in place is briefly empty.
   if (secret === '') throw new Error('empty');
   onSecret?.(secret);
   return secret;
@@ -69,7 +69,7 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
           : isMissing
             ? { en: ' cannot be read', zh: '无法读取' }
             : { en: ' contains no credentials', zh: '中没有凭证' };
-      // The library's own message would quote the file's contents.
+      // Do not pass on the NATS library's message, because it would quote the secret contents of the file.
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
           en: `The NATS credentials file ${path}${problem.en}`,
@@ -84,7 +84,7 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
     try {
       last = read();
     } catch {
-      // The file may be half written or briefly missing. The previously read credentials may still be valid.
+      // Keep the previously read credentials, which may still be valid. The file may be half written or briefly missing.
     }
     return last(nonce);
   };

@@ -29,15 +29,15 @@ const IN_FLIGHT_PAUSE_MS = 10;
 
 /**
  * A listing fails if no entry arrives for this long. Without this timeout, the client would wait indefinitely for as many keys as the
- * server announced. A server whose files were deleted also announces messages that it cannot read (seen on 2.10 and 2.15 after two minutes,
- * when the server's cache expires).
+ * server announced. The announced keys may never arrive: a server whose files were deleted still announces messages that it cannot read.
+ * This was seen on nats-server 2.10 and 2.15 after two minutes, when the server's cache expires.
  */
 const SILENCE_MS = 2_000;
 
 const CONSUMER_TRIES_MAX = 4;
 /**
- * Number of extra attempts, with a short timeout, to create a consumer on a NATS cluster. With one of three nodes down, all nine attempts
- * fail once in 20,000 times.
+ * Number of extra attempts, with a short timeout, to create a consumer on a NATS cluster. Together with the normal attempts there are nine.
+ * With one of three nodes down, the chance that all nine fail is 1 in 20,000.
  */
 const QUICK_CONSUMER_TRIES = 5;
 
@@ -128,7 +128,7 @@ export class Documents<T> {
     const missed = await this.#try('Listing keys', async (kv) => {
       const { config, state } = await leaderInfo(this.#bus, bucketStream(this.#bucket), `${subject}${prefix}>`);
       if (config.num_replicas === 1) return [];
-      // The stream also lists the subjects of deleted keys.
+      // The subjects of the stream still include those of deleted keys.
       const written = Object.keys(state.subjects ?? {}).map((one) => one.slice(subject.length));
       return await fetchAll(
         written.filter((key) => !listed.has(key)),
@@ -204,13 +204,14 @@ export class Documents<T> {
 
   /**
    * Returns the raw entries under a prefix, regardless of their schema. To read thousands of entries, scan the whole bucket and filter with
-   * `select`. A narrower wildcard is slower: where a block of the stream is mostly overwritten, the server walks all matching keys for each
-   * entry that it delivers. Source: `firstMatching` in nats-server's server/filestore.go.
+   * `select`. A scan with a narrower prefix is slower. If most entries in a storage block of the stream have been overwritten, the server
+   * walks all matching keys for each entry that it delivers. Source: `firstMatching` in nats-server's server/filestore.go.
    */
   async scan(prefix = ''): Promise<KvEntry[]> {
     let isComplete = false;
     let stop = (): void => undefined;
-    // The client calls this function after the last entry. If all entries have already arrived, the call comes before the iterator exists.
+    // The NATS client calls this function after the last entry. If all entries have already arrived, the client calls it even before it has
+    // returned the iterator.
     const initializedFn = (): void => {
       isComplete = true;
       stop();
@@ -306,7 +307,7 @@ export class Documents<T> {
       } catch (error) {
         if (isApiError(error, API_ERROR.wrongLastSequence)) return undefined;
         if (!isApiError(error, API_ERROR.writeInFlight)) throw toBusError(error, `${what} in ${this.#bucket}`);
-        // The server can decide the compare-and-set once the concurrent write has been stored or has failed.
+        // Retry after a pause. The server can decide the compare-and-set once the concurrent write has been stored or has failed.
         if (performance.now() > deadline) return undefined;
         await systemClock.sleep(IN_FLIGHT_PAUSE_MS);
       }
@@ -323,7 +324,8 @@ export class Documents<T> {
 
   /**
    * Creates a consumer with retries, because a NATS cluster may place it on a node that is down (see `reading-consumer.ts`).
-   * @param quickTries The number of attempts with a short timeout. It is 0 for a long-lived consumer, which would keep the short timeout.
+   * @param quickTries The number of attempts with a short timeout. Pass 0 for a long-lived consumer, because a consumer keeps using the
+   * timeout with which it was created.
    */
   async #openConsumer<R>(
     what: string,

@@ -13,7 +13,8 @@ const KNOWN = new WeakMap<Bus, { disconnects: number; id: Promise<string> }>();
  */
 export async function fleetId(bus: Bus): Promise<string> {
   const known = KNOWN.get(bus);
-  // After a disconnect, the server may have come back without its data.
+  // Use the cached id only if there was no disconnect since it was read. After a disconnect, the server may have come back without its
+  // data.
   if (known?.disconnects === bus.disconnects) return await known.id;
   const id = readSpecSource(bus).then(({ fleet }) => fleet);
   KNOWN.set(bus, { disconnects: bus.disconnects, id });
@@ -22,8 +23,9 @@ export async function fleetId(bus: Bus): Promise<string> {
 }
 
 /**
- * Returns the `fleetId`, and a number that increases with each change of a cluster's configuration. Together they distinguish a deliberate
- * edit from settings that come from another host, a new NATS or a disk that was rolled back.
+ * Returns the `fleetId`, and a number that increases with each change of a cluster's configuration. After a deliberate edit, the id is the
+ * same and the number is higher. This distinguishes an edit from settings that come from another host, a new NATS or a disk that was rolled
+ * back.
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
 export async function readSpecSource(bus: Bus): Promise<{ fleet: string; sequence: number }> {

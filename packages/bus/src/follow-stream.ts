@@ -32,7 +32,7 @@ const CREATE_PAUSE_MS = 500;
 /**
  * Yields the existing messages of a stream in order, then new messages as they arrive, until the signal is aborted. It replaces the NATS
  * client's ordered consumer, which exists only in the memory of one server. When that server dies, the client does not always recreate the
- * consumer, which then never delivers again.
+ * ordered consumer, and no further messages arrive.
  * @throws EtcdOpsError BUS_FAILED if the stream was deleted or ends before the last message read; BUS_* if no consumer can be created.
  */
 export async function* followStream(bus: Bus, options: FollowOptions): AsyncGenerator<FollowedMessage> {

@@ -5,7 +5,7 @@ import { STATE_BUCKET } from './names.ts';
 
 const KEY = 'apply.last';
 
-/** Returns the outcome of the last `apply`. A daemon registers its own clusters, so it has no such record. */
+/** Returns the outcome of the last `apply`. A daemon's NATS has no such record, because a daemon registers its clusters without `apply`. */
 export async function readLastApply(bus: Bus): Promise<LastApply | undefined> {
   return (await new Documents(bus, STATE_BUCKET, lastApplySchema).get(KEY))?.value;
 }

@@ -1,8 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 
 /**
- * The errors that one machine's files may cause. They include every failed login, because a server rejects an outdated certificate or
- * password just like a wrong one.
+ * The error codes that may be caused by the files of one machine, such as its certificates or passwords. They include every failed login,
+ * because a server rejects an outdated certificate or password just like a wrong one.
  */
 const LOCAL_CODES: readonly ErrorCode[] = [
   'ETCD_TLS',
@@ -13,7 +13,10 @@ const LOCAL_CODES: readonly ErrorCode[] = [
   'IDENTITY_MISSING',
   'IDENTITY_COMMAND_FAILED',
 ];
-/** Disk errors also get the machine's name in their message, but tasks have separate rules for running out of disk space. */
+/**
+ * The error codes of disk failures. Their messages also get the machine's name. They are listed separately, because tasks have their own
+ * rules for running out of disk space.
+ */
 const DISK_CODES: readonly ErrorCode[] = ['DISK_FAILED', 'SPOOL_FULL', 'SPOOL_DAMAGED', 'REPOSITORY_GONE'];
 
 let machine: string | undefined;

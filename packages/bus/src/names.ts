@@ -78,7 +78,7 @@ export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
 
 /** Returns the last part of a task's subject. It distinguishes tasks of the same kind and cluster that may be queued at the same time. */
 function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
-  // The id takes precedence, because a restore may also name a destination, as the store to read from.
+  // Check the id first. A restore may also name a destination, but only as the store to read from, which is not part of its subject.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
 }
@@ -126,14 +126,14 @@ export function apiSubject(endpoint: string): string {
 }
 
 /**
- * Returns `etcdops.page.<reader>.<read>.<page>`, the subject for the next page of a reply. Only the restorer that began the read has it in
- * memory, so each restorer has its own subject.
+ * Returns `etcdops.page.<reader>.<read>.<page>`, the subject for the next page of a reply. Only the restorer that began the read has the
+ * remaining pages in memory, so each restorer has its own subject.
  */
 export function pageSubject(reader: string, read: string, page: number): string {
   return apiSubject(`page.${reader}.${read}.${page}`);
 }
 
-/** Durable consumer of the history and of the dead letters, for notifications. */
+/** The name of the durable consumer that reads the task history and the dead letters in order to send notifications. */
 export const NOTIFY_DURABLE = 'notify';
 
 /** The keys in the state bucket where schedulers record which scheduler sends notifications, and which problems were notified. */
@@ -174,8 +174,8 @@ export function positionKey(cluster: string): string {
 }
 
 /**
- * Returns the key of a cluster's deletion detection state. It is under the key of the upload position, because the NATS permissions of
- * every version let uploaders write there.
+ * Returns the key of a cluster's deletion detection state. The key begins with the key of the upload position, because the NATS permissions
+ * of every version let uploaders write keys with that prefix.
  */
 export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;

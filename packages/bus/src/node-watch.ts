@@ -48,7 +48,7 @@ export class NodeWatch {
     }));
   }
 
-  /** Reads the streams again, and never rejects. A stream without a leader keeps its last reading. */
+  /** Reads the streams again, and never rejects. For a stream without a leader, the previous result is kept. */
   async look({ bus, ops }: { bus: Bus; ops: Bus }, clusters: readonly string[]): Promise<void> {
     const streams = [
       ...[...CORE_STREAMS, ...clusters.map(eventsStream)].map((name) => ({ account: bus, name, key: name })),
@@ -85,7 +85,8 @@ export function readReplicas(
   const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
     // A leader that has never had contact with a follower reports 0 for `active`.
     const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
-    // Under load, a healthy follower is rarely current, but it is missing only messages that were written since the last check.
+    // Do not report a follower that is missing only messages written since the last check. Under load, even a healthy follower is rarely
+    // fully current.
     if (!isDown && (current || (lag > 0 && lag < written))) return [];
     return [{ node, isDown, sinceMs: before?.degraded.find((one) => one.node === node)?.sinceMs ?? nowMs }];
   });

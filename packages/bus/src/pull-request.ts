@@ -29,7 +29,10 @@ export interface Pulled {
   end: 'full' | 'empty' | 'gone' | 'lost' | 'cancelled';
 }
 
-/** The server answers an expired request itself. If no answer arrives this long after expiry, the request is lost. */
+/**
+ * The grace period after a pull request expires. The server normally answers an expired request, so the request counts as lost if no answer
+ * arrives within this time.
+ */
 const SILENCE_MS = 2_000;
 /**
  * The heartbeat interval of a long pull request in a NATS cluster. A node that hangs or is losing leadership never answers, so the request
@@ -82,7 +85,8 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
       reply: inbox,
     });
     const reason = await ended;
-    // A node that is merely slow may still be holding the request.
+    // Messages may still arrive for a cancelled request. They may also arrive for a request that missed its heartbeats, because the node
+    // may merely be slow.
     const mayStillWait = reason === 'cancelled' || (reason === 'lost' && hasHeartbeat);
     // Draining collects the messages that are still in transit. Otherwise they would be redelivered only after their acknowledgement
     // timeout.

@@ -12,7 +12,7 @@ export interface ReadingConsumerOptions {
   stream: string;
   /** Names the reader in errors. */
   what: string;
-  /** The subject filter, to which the NATS permissions refer. */
+  /** The consumer's subject filter. The NATS permissions refer to this filter. */
   filter: string;
   /** Where delivery starts. */
   start: Pick<ConsumerConfig, 'deliver_policy'> & Partial<ConsumerConfig>;
@@ -24,8 +24,8 @@ export interface ReadingConsumerOptions {
 
 /**
  * Creates an in-memory consumer for one reader, and returns its name. For a stream with three replicas, NATS places the consumer on one of
- * the three nodes, even if that node is down, and then no answer arrives. This was measured in a third of all attempts while one node was
- * down. The creation is therefore retried, each time under a new name, because a name stays assigned to the same node.
+ * the three nodes, even if that node is down, and then no answer arrives. In measurements with one node down, a third of all attempts got
+ * no answer. The creation is therefore retried, each time under a new name, because a name stays assigned to the same node.
  * @throws EtcdOpsError BUS_*, CANCELLED
  */
 export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOptions): Promise<string> {
@@ -51,7 +51,7 @@ export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOp
     } catch (error) {
       if (signal?.aborted === true) throw cancelled(what, signal);
       if (isDefiniteRefusal(error) || attempt >= TRIES_MAX) throw toBusError(error, what);
-      // The consumer may have been created despite the error.
+      // Delete the consumer, because the server may have created it despite the error.
       deleteReadingConsumer(bus, stream, name);
       await systemClock.sleep(attempt * PAUSE_MS, signal);
     }

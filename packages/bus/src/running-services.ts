@@ -28,7 +28,10 @@ const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
   restorer: ['verify', 'merge'],
   maintainer: ['defrag', 'witness'],
 };
-/** A worker is invisible between two pull requests, so it counts as missing only after this many checks. */
+/**
+ * The number of checks after which a worker counts as missing. One check is not enough, because a worker cannot be detected between two of
+ * its pull requests.
+ */
 const POLLS_MAX = 4;
 const POLL_PAUSE_MS = 250;
 /**
@@ -56,7 +59,7 @@ async function poll(find: () => Promise<RunningServices>): Promise<RunningServic
   return seen;
 }
 
-/** Detects a running scheduler by its consumer, which is the only one that follows all task results. */
+/** Detects a running scheduler by its NATS consumer. No other service has a consumer that follows all task results. */
 async function findScheduler(bus: Bus): Promise<RunningServices> {
   const { consumers, isComplete } = await listConsumers(bus, HISTORY_STREAM);
   const scheduler = consumers.some((one) => one.config.filter_subject === DONE_SUBJECTS && one.num_waiting > 0);
@@ -89,7 +92,7 @@ async function listConsumers(bus: Bus, stream: string): Promise<{ consumers: Con
   let isComplete = true;
   try {
     for (let offset = 0; ;) {
-      // The client's own list does not report nodes that failed to answer.
+      // Send a raw request, because the NATS client's own list function does not report nodes that failed to answer.
       const answer = await bus.nc.request(`$JS.API.CONSUMER.LIST.${stream}`, JSON.stringify({ offset }), {
         timeout: stretched(bus.requestTimeoutMs + (bus.isClustered ? GATHER_MS : 0)),
       });

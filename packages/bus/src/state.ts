@@ -26,8 +26,8 @@ export function owners(bus: Bus): Documents<Owner> {
 }
 
 /**
- * The running instances of the services, with keys under `instancesPrefix`. They share the bucket and TTL of `owners`, whose readers skip
- * them.
+ * The running instances of the services, with keys under `instancesPrefix`. These records share the bucket and TTL of `owners`. Code that
+ * reads `owners` skips them.
  */
 export function instances(bus: Bus): Documents<Instance> {
   return new Documents<Instance>(bus, OWNERS_BUCKET, instanceSchema);
@@ -36,8 +36,8 @@ export function instances(bus: Bus): Documents<Instance> {
 const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
 
 /**
- * Reads only the watcher's name from each entry of `owners`. Validating the whole entries would cost each watcher as much as its own
- * renewals.
+ * Reads only the watcher's name from each entry of `owners`. Validating the complete entries would cost each watcher as much CPU time as
+ * renewing its own entries.
  */
 export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);

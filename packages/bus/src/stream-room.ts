@@ -1,6 +1,7 @@
 /**
  * Measures the free JetStream storage. NATS reserves the size limit of each stream, and reports the remaining storage only to its system
- * account. So this file requests streams that can never be created, and reads from the error whether their size would have fitted.
+ * account. So this code asks NATS to create a stream with an invalid configuration. The creation always fails, and the error shows whether
+ * a stream of that size would have fitted.
  *
  * A single server checks its storage limits before it validates the configuration (`jsStreamCreateRequest` in server/jetstream_api.go). A
  * NATS cluster lists every reason why it found too few nodes (`selectPeerGroup` in server/jetstream_cluster.go). Any other answer means
@@ -64,7 +65,7 @@ async function requestRefusal(bus: Bus, config: Partial<StreamConfig>): Promise<
   const { streams } = await bus.slowJsm();
   try {
     await streams.add({ ...config, name: PROBE_STREAM });
-    // The cluster has more nodes than it advertises.
+    // The probe stream was created after all, because the NATS cluster has more nodes than it advertises. Delete the stream again.
     await streams.delete(PROBE_STREAM);
     return undefined;
   } catch (error) {

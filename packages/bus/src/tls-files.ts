@@ -25,8 +25,8 @@ export function tlsOfFiles(files: BusTlsFiles, servers: readonly string[] = []):
 }
 
 /**
- * Returns a TLS host name check that also tries the servers' IP addresses. For a server that is given by IP address, the client passes no
- * host name to Node, which then expects `localhost` (`startTLS` in nats 2.29).
+ * Returns a TLS host name check that also tries the servers' IP addresses. For a server that is given by IP address, the NATS client passes
+ * no host name to Node. Node would then check the certificate against `localhost` (`startTLS` in nats 2.29).
  */
 function identityCheck(servers: readonly string[]) {
   const hosts = servers.map(
@@ -42,8 +42,8 @@ function identityCheck(servers: readonly string[]) {
 }
 
 /**
- * Reads the TLS files on every access. This is a class because the client copies plain options once, but calls the getters of a class each
- * time.
+ * Reads the TLS files on every access. This must be a class: the NATS client copies the values of a plain options object once, but calls
+ * the getters of a class at every connection.
  */
 class ReloadingTlsFiles {
   readonly #files: BusTlsFiles;

@@ -1,6 +1,7 @@
 /**
- * Version of the configuration of streams and consumers; increase it with every change. It is stored in their descriptions, which servers
- * of all versions keep. During a fleet's upgrade, this prevents an older command or service from reverting the changes of a newer one.
+ * Version of the configuration of streams and consumers; increase it with every change. The version is stored in the description of each
+ * stream and consumer, because all versions of nats-server preserve that field. During a fleet's upgrade, this prevents an older command or
+ * service from reverting the changes of a newer one.
  */
 export const TOPOLOGY_VERSION = 1;
 
@@ -10,7 +11,10 @@ export function topologyMarker(): string {
   return `etcd-ops topology ${TOPOLOGY_VERSION}`;
 }
 
-/** Returns whether a newer etcd-ops created it; streams and consumers without a marker count as older. */
+/**
+ * Returns whether a newer etcd-ops configured this stream or consumer. A stream or consumer without a version in its description counts as
+ * older.
+ */
 export function isOfLaterTopology({ description = '' }: { description?: string }): boolean {
   return Number(MARKER.exec(description)?.[1] ?? 0) > TOPOLOGY_VERSION;
 }

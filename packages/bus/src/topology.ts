@@ -54,8 +54,8 @@ export interface TopologyOptions {
 const MIB = 1024 * 1024;
 const DAY_MS = 86_400_000;
 /**
- * The deduplication window of the queue. It is the maximum clock skew between schedulers at which a scheduled task is still queued only
- * once.
+ * The deduplication window of the queue. A scheduled task is queued only once as long as the clocks of the schedulers differ by less than
+ * this time.
  */
 const DUPLICATE_WINDOW_MS = 120_000;
 /**
@@ -64,8 +64,8 @@ const DUPLICATE_WINDOW_MS = 120_000;
  */
 export const WATCHER_SILENCE_MS = 4_000;
 /**
- * TTL of the key that assigns a cluster to a watcher. In a large fleet, the more clusters a watcher owns, the less often it renews each
- * key.
+ * The TTL of the key that assigns a cluster to a watcher. The TTL allows for large fleets, where the more clusters a watcher owns, the less
+ * often it renews each key.
  */
 export const OWNER_TTL_MS = 20_000;
 /** How long `etcdops.job` can report on a request. */
@@ -140,7 +140,7 @@ function consoleConfigs(replicas?: number): Config[] {
   ];
 }
 
-/** Returns the buckets that an account needs. `ops` handles restores, so it needs the task states but not the cluster specs. */
+/** Returns the buckets that an account needs. The account `ops` handles restores, so it needs the task states but not the cluster specs. */
 function bucketConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
   const bytesMax = 32 * MIB;
@@ -169,8 +169,8 @@ export interface EventStreamOptions {
 }
 
 /**
- * Creates the event stream of a cluster or adjusts its size limit, but never below its current size. It is called when a cluster is
- * registered, not by the watcher.
+ * Creates the event stream of a cluster or adjusts the stream's size limit. The limit is never set below the amount of data in the stream.
+ * It is called when a cluster is registered, not by the watcher.
  */
 export async function ensureEventStream(bus: Bus, cluster: string, options: EventStreamOptions): Promise<void> {
   await ensureStream(bus, {
@@ -310,7 +310,8 @@ async function compareOrAdjust(
   const changes: Partial<StreamUpdateConfig> = {};
   for (const field of ADJUSTABLE) {
     if (isNewer && !chosen.includes(field)) continue;
-    // NATS would drop the oldest events to meet the new limit.
+    // Do not lower the size limit of an event stream below its current size, because NATS would drop the oldest events to meet the new
+    // limit.
     if (field === 'max_bytes' && isEventsStream(wanted.name) && state.bytes > wanted.max_bytes!) continue;
     if (wanted[field] !== undefined && wanted[field] !== (echoed[field] ?? false)) {
       Object.assign(changes, { [field]: wanted[field] });

@@ -60,7 +60,9 @@ export const clusterSettingsSchema = z.object({
   memberPools: z
     .array(z.string())
     .exactOptional()
-    .describe('The members that have a restorer service on their host. The pool of each such restorer is named after the member'),
+    .describe(
+      'The members that have a restorer service on their host. The pool of each such restorer is named after the member',
+    ),
   settings: z.array(z.object({ name: z.string(), value: z.string(), isDefault: z.boolean() })),
 });
 export type ClusterSettings = z.infer<typeof clusterSettingsSchema>;
@@ -152,7 +154,9 @@ export const restorePlanSchema = z.object({
   estimatedSeconds: z
     .number()
     .exactOptional()
-    .describe('The estimated duration of the restore. It assumes that each member takes as long as the last test restore'),
+    .describe(
+      'The estimated duration of the restore. It assumes that each member takes as long as the last test restore',
+    ),
   continuesAt: revisionSchema.exactOptional(),
   token: clusterTokenSchema.describe(
     'The cluster token. It is new for each plan, so that members of the old cluster cannot join the restored one',

@@ -75,17 +75,27 @@ const clusterProblemSchema = healthProblemSchema.extend({
   group: z
     .object({
       key: z.string(),
-      isOneCause: z.boolean().describe('Whether the problems have a single cause. If false, they are similar but may have separate causes'),
+      isOneCause: z
+        .boolean()
+        .describe('Whether the problems have a single cause. If false, they are similar but may have separate causes'),
       store: z.string().exactOptional().describe('The store that causes the problems'),
     })
     .exactOptional()
     .describe('Problems with the same key can be shown as a single problem, even if they belong to different clusters'),
-  deletion: openDeletionSchema.omit({ others: true }).exactOptional().describe('The deletion alarm, if the problem has the id `deletion`'),
+  deletion: openDeletionSchema
+    .omit({ others: true })
+    .exactOptional()
+    .describe('The deletion alarm, if the problem has the id `deletion`'),
   unpin: z
     .object({ pin: z.string(), command: z.array(z.string()) })
     .exactOptional()
-    .describe('The pin on the state before the deletion, and the command that releases the pin. Releasing the pin acknowledges the deletion'),
-  hasVolumes: z.literal(true).exactOptional().describe('Set if the advice is about PersistentVolumes that the deletion may put at risk'),
+    .describe(
+      'The pin on the state before the deletion, and the command that releases the pin. Releasing the pin acknowledges the deletion',
+    ),
+  hasVolumes: z
+    .literal(true)
+    .exactOptional()
+    .describe('Set if the advice is about PersistentVolumes that the deletion may put at risk'),
 });
 export type ClusterProblem = z.infer<typeof clusterProblemSchema>;
 

@@ -16,7 +16,11 @@ export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 
 /** One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. */
 const undeleteLineSchema = z.discriminatedUnion('state', [
-  z.object({ state: z.literal('opening').describe('The request has started, and the point in time is being read from the backups again') }),
+  z.object({
+    state: z
+      .literal('opening')
+      .describe('The request has started, and the point in time is being read from the backups again'),
+  }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),
   z.object({
     state: z.literal('done'),
@@ -31,7 +35,9 @@ const undeleteLineSchema = z.discriminatedUnion('state', [
     undo: z
       .object({ moment: momentIdSchema, command: z.array(z.string()) })
       .exactOptional()
-      .describe('For a rollback: the pinned state from before the rollback, and the arguments of the command that undoes the rollback'),
+      .describe(
+        'For a rollback: the pinned state from before the rollback, and the arguments of the command that undoes the rollback',
+      ),
     verified: z.int().exactOptional().describe('The number of written keys that were verified by reading them back'),
     vanished: z
       .array(

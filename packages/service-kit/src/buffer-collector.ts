@@ -3,7 +3,10 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface BufferCollectorOptions {
-  /** Runs a full garbage collection. It is undefined unless Node was started with `--expose-gc`, and the collector then does nothing. */
+  /**
+   * Runs a full garbage collection. This function exists only if Node was started with `--expose-gc`. Without it, the collector does
+   * nothing.
+   */
   collect?: (() => unknown) | undefined;
   /** Collects young objects only, which is much cheaper and is tried first. */
   collectYoung?: () => unknown;
@@ -19,8 +22,8 @@ export interface BufferCollectorOptions {
 }
 
 /**
- * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. A limit in wall time would delay them on a busy machine
- * while buffers keep arriving.
+ * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. The limit is in CPU time, because on a busy machine a
+ * limit in wall time would delay the collections while new buffers keep being allocated.
  */
 const TIME_SHARE = 5;
 /** If the buffer memory changes faster than this, buffers are in heavy use. */
@@ -52,7 +55,8 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
     const isBusy = Math.abs(bytes - previousBytes) > BUSY_BYTES_PER_MS * pauseMs;
     if (bytes - baselineBytes >= growthBytesMax) {
       collectYoung();
-      // Keep `baselineBytes` unchanged. Otherwise the garbage that each young collection leaves behind would accumulate.
+      // Do not raise `baselineBytes` after a collection of young objects. Otherwise the garbage that each such collection leaves behind
+      // would accumulate without ever triggering a full collection.
       bytes = bufferBytes();
       const begun = cpuMs();
       if (bytes - baselineBytes >= growthBytesMax / 2 && begun >= nextFullAtCpuMs) {

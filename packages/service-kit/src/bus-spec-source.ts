@@ -7,7 +7,8 @@ import { orCancelled } from './or-cancelled.ts';
 export function busSpecSource(bus: Bus): SpecSource {
   const documents = clusterSpecs(bus);
   /**
-   * The revision last read for each key, needed because a watch begins by reporting all existing keys. An unreadable spec has revision 0.
+   * The revision that was last read for each key. A watch begins by reporting all existing keys, and these revisions show which of them
+   * have really changed. An unreadable spec has revision 0.
    */
   const revisions = new Map<string, number>();
   const read = async (key: string): Promise<ReadSpec> => {
@@ -34,7 +35,8 @@ export function busSpecSource(bus: Bus): SpecSource {
   };
   return {
     async list() {
-      // Also read keys that have disappeared. That clears their remembered revision, which a recreated bucket would not reach.
+      // Also read the keys that have disappeared, so that their remembered revisions are cleared. A recreated bucket starts with lower
+      // revisions, and its changes would otherwise be ignored.
       const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
       const found = await fetchAll([...keys], read, BUS_READS);
       return new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));

@@ -10,7 +10,10 @@ export interface ClusterJobsOptions {
   registry: ClusterRegistry;
   logger: Logger;
   signal: AbortSignal;
-  /** The job for one cluster. Its spec never changes while it runs: after a change, the job is aborted, awaited and restarted. */
+  /**
+   * The job for one cluster. The job keeps the same spec while it runs. When the spec changes, the job is aborted, and is started again
+   * with the new spec once it has ended.
+   */
   job: (spec: ClusterSpec, signal: AbortSignal) => Promise<void>;
   /** Selects the clusters for this process. By default, all clusters are selected. */
   accepts?: (spec: ClusterSpec) => boolean;

@@ -6,13 +6,16 @@ import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import { retry } from './retry.ts';
 
-/** The source of specs: the clusters bucket on the bus, or a list in a test. */
+/** The source of the cluster specs (configurations). It is the clusters bucket in NATS, or a list in a test. */
 export interface SpecSource {
   /** Returns all current specs. An unreadable spec is returned as an error. */
   list(): Promise<Map<string, ClusterSpec | EtcdOpsError>>;
   /** Reads the current spec for a key that `watch` reported. Without this function, all specs are read after each change. */
   read?: (key: string) => Promise<ReadSpec>;
-  /** Reports every change until the signal is aborted; rejects when it cannot continue. Without a key, any spec may have changed. */
+  /**
+   * Reports every change until the signal is aborted, and rejects if the watch cannot continue. If `onChange` is called without a key, any
+   * spec may have changed.
+   */
   watch(onChange: (key?: string) => void, signal: AbortSignal): Promise<void>;
 }
 
@@ -39,7 +42,10 @@ export interface ClusterRegistryOptions {
 }
 
 const COMPARE_EVERY_MS = 30_000;
-/** Up to this many clusters, all specs are reread in every interval. A fleet of 300 is reread in every third interval. */
+/**
+ * The largest fleet whose specs are all reread in every interval. Larger fleets are reread less often: for example, 300 clusters in every
+ * third interval.
+ */
 const COMPARED_AT_FULL_RATE = 100;
 /** The maximum number of changed specs that are read individually. If more have changed, all specs are read. */
 const CHANGED_MAX = 1_000;

@@ -1,6 +1,6 @@
 // Compares retention policies. Rules of the same kind are compared by their amounts. Rules of different kinds, such as "the newest 7 full
-// snapshots" and "one per day for 30 days", can be compared only for a given schedule: by how far back they reach, and by the time between
-// the snapshots that they keep.
+// snapshots" and "one per day for 30 days", can be compared only for a given schedule: by the age of the oldest snapshot that they keep,
+// and by the time between the kept snapshots.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
@@ -18,7 +18,10 @@ export interface Schedules {
   now: ClusterSpec['snapshots'];
 }
 
-/** A restorable state every `stepMs`, back to the age `reachMs`. A step of 0 means every revision. */
+/**
+ * What a retention rule keeps: one restorable state every `stepMs`, back to the age `reachMs`. A `stepMs` of 0 means that every revision is
+ * kept.
+ */
 interface Span {
   stepMs: number;
   reachMs: number;
@@ -30,10 +33,12 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
 
 /**
  * Returns whether a retention policy may delete backups that an earlier policy kept.
- * - Without `schedules`, a rule never compensates for a rule of a different kind.
- * - With `windowReplacesCount`, a longer point-in-time window compensates for any number of full snapshots. This is on by default if the
- *   earlier policy is the default policy, which a single backup records even though the user has not chosen it.
- * - With `ignoresCount`, a number of full snapshots compensates for no other rule, because on-demand backups use up that number.
+ * - Without `schedules`, each rule of the earlier policy must be covered by a rule of the same kind.
+ * - With `windowReplacesCount`, a longer point-in-time window may replace a rule that keeps a number of full snapshots. This option is on
+ *   by default if the earlier policy is the default policy. A single backup records the default policy even though the user has not chosen
+ *   it.
+ * - With `ignoresCount`, a rule that keeps a number of full snapshots cannot replace any other rule, because on-demand backups also count
+ *   towards that number.
  */
 export function isShorter(
   retention: Retention,
@@ -67,7 +72,7 @@ function covers(rule: RetentionRule, other: RetentionRule): boolean {
 
 function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: Schedules): boolean {
   const intervalMs = intervalOf(schedules.before);
-  // Use the shorter interval, because more frequent full snapshots use up a count sooner.
+  // Use the shorter of the two snapshot intervals. With more frequent full snapshots, the same number of snapshots covers less time.
   const shorterIntervalMs = Math.min(intervalMs, intervalOf(schedules.now));
   if (shorterIntervalMs === 0) return false;
   const hasDeltas = schedules.before.deltaPeriodMs > 0;
@@ -83,7 +88,10 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
   );
 }
 
-/** Returns the spans that a rule keeps. A calendar rule reaches back the least at the start of a period, and the most at its end. */
+/**
+ * Returns the spans of time that a rule keeps restorable. For a calendar rule, such as "one per day", the span is shortest at the start of
+ * a period and longest at its end. `bound` selects which of the two is returned.
+ */
 function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | 'most'): Span[] {
   const ofEach = (periodMs: number, count: number): Span => {
     const stepMs = Math.max(periodMs, intervalMs);
@@ -99,7 +107,7 @@ function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | '
     case 'within':
       return [{ stepMs: intervalMs, reachMs: rule.durationMs }];
     case 'exponential':
-      // These are the ages of `exponentialKeeps`.
+      // These ages, in days, match those that `exponentialKeeps` keeps.
       return [
         { periodMs: PERIOD_MS.hour, least: 0, most: 1 },
         { periodMs: PERIOD_MS.day, least: 6, most: 8 },

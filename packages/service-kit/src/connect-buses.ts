@@ -12,8 +12,8 @@ export interface Buses extends AsyncDisposable {
   /** The NATS connection over which the services communicate with each other. */
   bus: Bus;
   /**
-   * The connection to the OPS account of NATS, which carries requests from users. It is the same as `bus` unless that account is
-   * configured.
+   * The connection to the OPS account of NATS, which carries requests from users. If no OPS account is configured, this is the same
+   * connection as `bus`.
    */
   ops: Bus;
 }

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 
-/** The label of clusters that an EtcdBackup declares; its value is the namespace. */
+/** The label that marks a cluster as declared by an EtcdBackup resource. The value of the label is the namespace of that resource. */
 export const NAMESPACE_LABEL = 'etcd-ops.io/namespace';
 
 export interface BackupName {
@@ -8,7 +8,10 @@ export interface BackupName {
   name: string;
 }
 
-/** Returns the cluster name for an EtcdBackup. It is unique, because these Kubernetes names cannot contain an underscore. */
+/**
+ * Returns the cluster name for an EtcdBackup. The name joins the namespace and the resource name with an underscore. It is unique, because
+ * neither part can contain an underscore.
+ */
 export function clusterOfBackup({ namespace, name }: BackupName): string {
   return `${namespace}_${name}`;
 }

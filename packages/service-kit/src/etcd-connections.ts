@@ -15,7 +15,7 @@ interface Entry {
   fingerprint: string;
   connecting: Promise<EtcdCluster>;
   loans: number;
-  /** Whether the connection was replaced or forgotten. It is then closed when its last loan is returned. */
+  /** Whether the connection was replaced, or dropped with `forget`. Such a connection is closed when its last borrower returns it. */
   retired: boolean;
   /** The timer that closes the connection. It runs while the connection is not in use. */
   idle: NodeJS.Timeout | undefined;
@@ -26,13 +26,13 @@ interface Entry {
  */
 const IDLE_MS = 60_000;
 /**
- * The interval between permission checks. They are spread out, because a watcher that starts on a hundred clusters has more urgent
- * requests.
+ * The interval between permission checks. The checks are spread out, because a watcher that starts capturing a hundred clusters has more
+ * urgent requests to make.
  */
 const RIGHTS_PERIOD_MS = 250;
 
 type Connect = (access: EtcdAccess) => Promise<EtcdCluster>;
-/** Returns the local file for a path of a spec, which may refer to a Secret. */
+/** Returns the local file for a path in a cluster spec. The path may be a reference to a Kubernetes Secret. */
 type Locate = (path: string) => Promise<string>;
 
 /**
@@ -123,8 +123,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Tests a read from etcd as one of the spec's users. It opens a new connection, because the shared connection keeps working after its
-   * credential files are gone.
+   * Tests a read from etcd as one of the spec's users. The test opens a new connection. The shared connection would hide the problem,
+   * because it keeps working after its credential files are gone.
    * @throws EtcdOpsError ETCD_*
    */
   async tryAccess(spec: ClusterSpec, user: 'auth' | 'maintenanceAuth', signal: AbortSignal): Promise<void> {
@@ -164,8 +164,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Makes the next `borrow` open a new connection. This is needed after reaching the wrong cluster, a change of certificates, or a removed
-   * spec.
+   * Makes the next `borrow` open a new connection. This is needed after the connection has reached the wrong cluster, after the
+   * certificates have changed, and after the cluster's spec was removed.
    */
   forget(name: string): void {
     const entry = this.#entries.get(name);
@@ -233,7 +233,10 @@ export class EtcdConnections implements AsyncDisposable {
   }
 }
 
-/** Returns a function that logs a problem as a warning only once, because every call to etcd runs into the same problem. */
+/**
+ * Returns a function that logs a problem as a warning the first time, and at debug level when it repeats. Every call to etcd runs into the
+ * same problem, so the warnings would otherwise fill the log.
+ */
 function warnOnce(logger: Logger): (error: EtcdOpsError) => void {
   let lastMessage = '';
   return (error) => {

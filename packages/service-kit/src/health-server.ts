@@ -9,7 +9,10 @@ import type { Metrics } from './metrics.ts';
 import type { Service, ServiceHealth } from './service.ts';
 
 export interface HealthServerOptions {
-  /** The default is 127.0.0.1, because a daemon is not meant to be reached from other hosts. A service process uses ETCD_OPS_HTTP_HOST. */
+  /**
+   * The address to listen on. The default is 127.0.0.1, because a daemon is not meant to be reached from other hosts. A service process
+   * sets the address from ETCD_OPS_HTTP_HOST.
+   */
   host?: string;
   /** Port 0 selects a free port. */
   port: number;

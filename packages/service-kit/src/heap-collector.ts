@@ -3,9 +3,12 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface HeapCollectorOptions {
-  /** Runs a full garbage collection. It is undefined unless Node was started with `--expose-gc`, and the collector then does nothing. */
+  /**
+   * Runs a full garbage collection. This function exists only if Node was started with `--expose-gc`. Without it, the collector does
+   * nothing.
+   */
   collect?: (() => unknown) | undefined;
-  /** A collection that also compacts the heap and returns memory to the system. It takes twice as long. */
+  /** Runs a garbage collection that also compacts the heap and returns memory to the system. It takes twice as long as `collect`. */
   compact?: () => unknown;
   /** Returns the current memory usage of this process. `heapUsed` includes garbage. */
   memory?: () => Pick<NodeJS.MemoryUsage, 'rss' | 'heapTotal' | 'heapUsed'>;
@@ -15,7 +18,7 @@ export interface HeapCollectorOptions {
    * How much the resident memory may grow since the last compaction before the next one is triggered, at most once per `compactPauseMs`.
    */
   residentGrowthBytesMax?: number;
-  /** How much unused heap triggers a compaction, with the same limit on frequency. */
+  /** How much unused heap triggers a compaction, at most once per `compactPauseMs`. */
   emptyBytesMax?: number;
   compactPauseMs?: number;
   pollMs?: number;
@@ -25,11 +28,14 @@ export interface HeapCollectorOptions {
 }
 
 /**
- * The pause after a garbage collection, as a multiple of its duration. Both are CPU time, because a busy machine adds wall time but no
- * garbage.
+ * The pause after a garbage collection, as a multiple of the collection's duration. The duration is measured in CPU time, because a busy
+ * machine makes a collection take more wall time without creating more garbage.
  */
 const TIME_SHARE = 50;
-/** After this many times `compactPauseMs`, a heap that was collected meanwhile is compacted even without growth, to return freed pages. */
+/**
+ * The longest pause between compactions, as a multiple of `compactPauseMs`. After this pause, the heap is compacted even if it has not
+ * grown, provided that a garbage collection has run since the last compaction. This returns the freed pages to the system.
+ */
 const PAUSES_MAX = 2;
 /** Unused heap up to `heapUsed / EMPTY_SHARE` is tolerated, so that a large heap is not compacted for a small gain. */
 const EMPTY_SHARE = 4;

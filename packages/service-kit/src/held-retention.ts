@@ -1,11 +1,12 @@
-// Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. It applies at once if
-// the user confirms it, or if it was edited in the same NATS that supplied the recorded settings.
+// Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. The shorter policy
+// applies at once if the user confirms it. It also applies at once if it is an edit, which means that it comes from the same NATS as the
+// settings that are recorded in the repository.
 //
 // Any other shorter policy may come from an outdated file. It becomes a pending retention change, and the recorded policy stays in force
 // for a week. The code calls this a "hold". An edit that cuts a duration to less than a day also starts a hold, because it is often a
 // mistake in the unit.
 //
-// The schedule plays no part in this decision, because on-demand backups add full snapshots that no schedule shows.
+// The snapshot schedule does not affect this decision, because on-demand backups add full snapshots outside the schedule.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -45,7 +46,10 @@ export interface SpecArrival {
   atMs: number;
   host: string;
   source?: ClusterRecord['specSource'] | undefined;
-  /** The cluster record in a copy destination. It still has that destination's earlier policy if the primary store has lost its record. */
+  /**
+   * The cluster record in a copy destination. If the primary store has lost its own record, this copy still has the destination's earlier
+   * retention policy.
+   */
   copied?: ClusterRecord | undefined;
 }
 
@@ -54,7 +58,7 @@ interface Change {
   arriving: Retention;
   /** The policy in the settings that are being replaced. */
   recorded: Retention;
-  /** The policy that the recorded hold keeps in force. The hold may have expired. */
+  /** The earlier policy that a pending retention change (a hold) keeps in force. The hold may have expired. */
   held: Retention | undefined;
   /** The recorded policy, combined with the policy of a hold that has not expired. */
   inForce: Retention;
@@ -62,7 +66,10 @@ interface Change {
   isEdit: boolean;
 }
 
-/** The first case that applies decides what happens to the hold. */
+/**
+ * The rules for a pending retention change (a hold) when new settings arrive. The first matching rule decides whether the hold begins,
+ * stays or ends.
+ */
 const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begins' | 'stays' | 'ends' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
@@ -80,7 +87,8 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
-  // An edit that keeps more backups in any respect may be an incomplete correction, so it does not confirm the pending change.
+  // Keep the hold if the edit keeps more backups in any respect. Such an edit may be an incomplete attempt to undo the shorter policy, so
+  // it does not confirm that policy.
   keepsSomethingMore: {
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
@@ -96,7 +104,7 @@ export function continuesRecord({ specSource }: ClusterRecord, source: SpecArriv
   return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
 }
 
-/** Returns the `heldRetentions` that a record has after `spec` replaces its settings. */
+/** Returns the pending retention changes (`heldRetentions`) that a cluster record has after `spec` replaces the settings in the record. */
 export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
   const { copied } = arrival;
   const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
@@ -148,7 +156,10 @@ function withoutDestination(held: HeldRetention): Hold {
   return hold;
 }
 
-/** Returns whether a duration is new or lower, and less than a day. Snapshot counts are ignored, because they have no unit to get wrong. */
+/**
+ * Returns whether the new policy sets a duration to less than a day, where the duration was longer or unset before. Snapshot counts are
+ * ignored, because they have no unit that a user could get wrong.
+ */
 function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
   return (['keepWithinMs', 'pointInTimeWindowMs'] as const).some((key) => {
     const ms = arriving[key] ?? 0;
@@ -157,7 +168,8 @@ function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
 }
 
 /**
- * Returns the retention policy in force for the primary store or a copy destination: its own policy, combined with that of an active hold.
+ * Returns the retention policy in force for the primary store or a copy destination. This is the configured policy, combined with the
+ * earlier policy if a retention change is still pending.
  */
 export function retentionInForce(
   record: ClusterRecord,
@@ -169,11 +181,11 @@ export function retentionInForce(
 }
 
 /**
- * Confirms these pending retention changes, by ending their holds and warnings in one write. A hold that was recorded after the caller read
- * the list is kept.
+ * Confirms the given pending retention changes (holds), by ending the holds and their warnings in one write. A hold that was recorded after
+ * the caller read the list is kept.
  *
- * With `allWarningsAtMs`, it also ends the other warnings about a shorter retention or a removed destination that are active at that time,
- * and returns whether there were any. Holds that are not in the list remain, with their own warnings.
+ * With `allWarningsAtMs`, the function also ends all other warnings that are active at that time and concern a shorter retention or a
+ * removed destination. It returns whether there were any such warnings. Holds that are not in the list remain, with their own warnings.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
  */
 export async function endHeldRetentions(
@@ -215,14 +227,17 @@ export function storesOf({ store, retention, destinations = [] }: ClusterSpec): 
   return [{ store, retention }, ...destinations.map((one) => ({ ...one, destination: one.name }))];
 }
 
-/** Marks a hold as ended. It stays in the record, because otherwise the older record in a copy destination would start it again. */
+/**
+ * Marks a pending retention change (a hold) as ended. The hold stays in the record. If it were removed, the older record in a copy
+ * destination would start the hold again.
+ */
 function ended(held: HeldRetention): HeldRetention {
   return { ...held, until: held.at };
 }
 
 /**
- * Finds a store in the recorded settings. A copy destination may have been renamed or have become the primary store, and hosts may reach
- * one store at different addresses.
+ * Finds a store in the recorded settings. The store is matched by its location first, because a copy destination may have been renamed or
+ * have become the primary store. Otherwise it is matched by its name, because hosts may reach one store at different addresses.
  */
 function findRecorded(record: ClusterRecord, { store, destination }: RetainedStore): RetainedStore | undefined {
   const spec = parseRecordedSpec(record.spec);
@@ -234,9 +249,10 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
 }
 
 /**
- * Returns whether a hold needs no warning, because the new rules reach at least as far back with the current schedule. The recorded
- * schedule does not describe the snapshots of an earlier hold. The default schedule is not reliable either, because a single backup records
- * it no matter how seldom that backup runs.
+ * Returns whether a pending retention change needs no warning, because with the snapshot schedule the new rules keep backups at least as
+ * long as the old rules. The result is false in two cases in which the recorded schedule is not reliable. If an earlier change is still
+ * pending, its snapshots may have had a different schedule. And a single backup records the default schedule, no matter how seldom that
+ * backup really runs.
  */
 function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const before = parseRecordedSpec(record.spec);

@@ -2,8 +2,10 @@ import { Identities } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 
 /**
- * Loads the private age keys (identities) that decrypt a cluster's backups: those of this process, and the one in the cluster's spec.
- * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable file, which must not look like a missing key.
+ * Loads the private age keys (identities) that decrypt a cluster's backups. These are the keys of this process, and the key that the
+ * cluster's spec names.
+ * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable key file, so that this mistake is not reported as a missing
+ * key.
  */
 export type IdentityLoader = (cluster: string) => Promise<Identities | undefined>;
 

@@ -1,6 +1,6 @@
 import type { Service } from './service.ts';
 
-/** Combines several loops into one service. It ends when all have ended, and a failing loop ends the others. */
+/** Combines several loops into one service. The service ends when all loops have ended. If one loop fails, the other loops are stopped. */
 export function joinServices(name: string, loops: readonly Service[]): Service {
   return {
     name,
@@ -16,7 +16,7 @@ export function joinServices(name: string, loops: readonly Service[]): Service {
   };
 }
 
-/** Runs loops until all have ended; a failure of one ends the others. */
+/** Runs several loops until all have ended. If one loop fails, the other loops are stopped. */
 export async function runTogether(loops: readonly Pick<Service, 'run'>[], stop: AbortSignal): Promise<void> {
   const failed = new AbortController();
   const signal = AbortSignal.any([stop, failed.signal]);

@@ -22,8 +22,8 @@ import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 /**
- * For each cluster, the fingerprint that this process last compared with the repository. It is needed because another kind of task may have
- * recorded settings that have since been reverted.
+ * For each cluster, the fingerprint of the spec that this process last compared with the repository. The fingerprint in the previous task's
+ * result is not enough. A task of another kind may have recorded different settings since then, which the user has reverted again.
  */
 const compared = new Map<string, string>();
 
@@ -38,7 +38,10 @@ export interface KeepSpecOptions {
    * endpoints, so it must not replace a stored spec.
    */
   isStale?: boolean;
-  /** Whether the task runs without having claimed the repository. It then leaves the record to the daemon that has the claim. */
+  /**
+   * Whether the task runs without holding the lease on the repository. Such a task leaves the cluster record to the daemon that holds the
+   * lease.
+   */
   isUnclaimed?: boolean;
   clock: Clock;
   logger: Logger;
@@ -48,14 +51,17 @@ export interface KeepSpecOptions {
 type RecordOptions = Omit<SpecArrival, 'host'> &
   Pick<KeepSpecOptions, 'isUnclaimed'> & { logger?: Logger; signal: AbortSignal };
 
-/** The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if that is unknown. */
+/**
+ * The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if the configuration in the
+ * repository is unknown.
+ */
 export interface KeptSpec {
   spec?: string;
 }
 
 /**
- * Stores the spec of a cluster beside its backups after a task, so that a fleet that lost its NATS can be rebuilt from the store. Skips the
- * store if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
+ * Stores the spec of a cluster beside its backups after a task, so that a fleet that lost its NATS can be rebuilt from the store. The store
+ * is not contacted if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const { store, bus, lastDone, isStale = false, isUnclaimed = false, clock, logger, signal } = options;
@@ -72,7 +78,8 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     // No record exists yet. The first full snapshot or delta creates it.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     logger.warn({ cluster: spec.name, error }, 'Could not store the configuration of the cluster beside its backups');
-    // A write-once (WORM) store keeps the first record, so do not retry with every delta.
+    // After a permanent error, report the spec as stored, so that the write is not retried with every delta. For example, a write-once
+    // (WORM) store always keeps its first record.
     return isEtcdOpsError(error) && !error.retriable ? kept : {};
   }
 }
@@ -91,8 +98,8 @@ export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise
 
 /**
  * Writes the configuration to the cluster's `cluster.json` if it differs. The configuration of a stale snapshot is written only if none is
- * recorded. Specs contain no secrets. If two processes write at once, the last write wins, and the next full snapshot corrects it. Settings
- * that protect the backups less are logged and recorded.
+ * recorded. Specs contain no secrets. If two processes write at once, the last write wins, and the next full snapshot corrects the file. If
+ * the new settings protect the backups less than the old settings, that is logged and recorded.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED
  */
 export async function recordSpec(
@@ -113,7 +120,7 @@ export async function recordSpec(
 
 /**
  * Records a spec before its retention policy deletes anything, and returns the policy in force for the primary store or a copy destination.
- * The result is the same if the write fails, as it does on a store that is full or locked.
+ * The policy is returned even if the spec cannot be written, for example because the store is full or locked.
  * @throws EtcdOpsError STORE_... if a record cannot be read.
  */
 export async function settleRetention(
@@ -163,7 +170,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
   const weakened = findWeakenings(record, spec, arrival);
-  // Log first, because a locked store rejects the write of the record.
+  // Log the weakened settings before writing the record, because a store with an object lock rejects that write.
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
     logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
   }

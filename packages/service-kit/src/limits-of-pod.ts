@@ -1,7 +1,7 @@
 import { containerMemoryLimit, type LocalizedText, type PodLimit, type PodLimits } from '@etcd-ops/core';
 import type { BaseSettings } from './config/base-settings.ts';
 
-/** Logs count as ephemeral storage, and the kubelet keeps five files of 10 MiB by default. */
+/** The part of a pod's ephemeral storage limit that is left for logs. By default, the kubelet keeps five log files of 10 MiB. */
 const LOG_BYTES = 50 * 2 ** 20;
 
 type Settings = Pick<BaseSettings, 'spoolDir' | 'spoolSizeLimit' | 'ephemeralStorageLimit'>;
@@ -17,7 +17,7 @@ export function limitsOfPod(
   const volumes: PodLimit[] = [];
   if (spoolSizeLimit) volumes.push({ bytes: spoolSizeLimit, advice: raise(valueOf('spoolSize')) });
   if (ephemeralStorageLimit) {
-    // For a container without a limit, the downward API reports what the node can allocate.
+    // The limit may not come from the chart: for a container without a limit, the downward API reports what the node can allocate.
     const { en, zh } = raise(`${limits}.ephemeral-storage`);
     volumes.push({
       bytes: Math.max(ephemeralStorageLimit - LOG_BYTES, ephemeralStorageLimit / 2),

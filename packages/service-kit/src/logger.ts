@@ -65,8 +65,8 @@ export function createLogger(options: LoggerOptions): Logger {
 }
 
 /**
- * Adds the event's name to each line, by looking up the message in the event table, so that log calls stay short. Also suppresses repeated
- * warnings.
+ * Adds the event's name to each log line. The name is looked up by the message in `LOG_EVENTS`, so that log calls need not pass it. This
+ * function also suppresses repeated warnings.
  */
 function withEvents(warnings: RepeatedWarnings) {
   return function (this: PinoLogger, args: Parameters<LogFn>, method: LogFn, level: number): void {

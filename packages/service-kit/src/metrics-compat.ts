@@ -5,7 +5,7 @@ export const METRICS_COMPAT = ['off', 'seed', 'gardener'] as const;
 export type MetricsCompat = (typeof METRICS_COMPAT)[number];
 
 const KINDS = { full: 'Full', delta: 'Incr' } as const;
-/** A snapshot kind that those tools have but etcd-ops does not, so its series stay at zero. */
+/** A snapshot kind that the Go etcd-ops and gardener's tool have, but that this etcd-ops does not have. Its series stay at zero. */
 const CHUNK = 'Chunk';
 
 interface Names {
@@ -83,7 +83,7 @@ class CompatPage {
     for (const metric of await this.#source.registry.getMetricsAsJSON()) {
       const samples = metric.values.map((value: { metricName?: string; labels: object; value: number }) => ({
         suffix: (value.metricName ?? metric.name).slice(metric.name.length),
-        // The bounds of buckets are numbers.
+        // Convert all label values to strings, because the bounds of histogram buckets are numbers.
         labels: Object.fromEntries(Object.entries(value.labels).map(([name, text]) => [name, String(text)])),
         value: value.value,
       }));
@@ -98,7 +98,7 @@ class CompatPage {
   #gauges(): void {
     const { revision, timestamp, required, deltas, deltaRevisions } = this.#names;
     const ofKinds = (ourMetric: string): Sample[] => [
-      // Those tools export 0 until they know a value.
+      // Export 0 while no value is known, as the Go etcd-ops and gardener's tool do.
       ...Object.entries(KINDS).flatMap(([kind, said]) =>
         this.#source.clusters.map((cluster) =>
           this.#sample(cluster, { kind: said }, this.#find(ourMetric, { cluster, kind })[0]?.value ?? 0),
@@ -146,7 +146,7 @@ class CompatPage {
         ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, said]) =>
           this.#sample(cluster, { kind: said, succeeded: 'true' }, sum('gc_removed_total', { kind })),
         ),
-        // The kind of objects that the store refused to delete is not recorded.
+        // Count all refused deletions as full snapshots, because the kind of the refused objects is not recorded.
         this.#sample(cluster, { kind: KINDS.full, succeeded: 'false' }, sum('gc_refused_total', {})),
         ...[KINDS.delta, CHUNK].map((kind) => this.#sample(cluster, { kind, succeeded: 'false' }, 0)),
       ];
@@ -173,7 +173,7 @@ class CompatPage {
     this.#write(restoration, 'histogram', 'Duration of restores.', restores);
   }
 
-  /** The samples of one of our metrics with these labels, relabelled. */
+  /** Returns the samples of one of our metrics that match `labels`, with the labels `as` instead. */
   #relabel(ourMetric: string, labels: LabelMap, as: LabelMap): Sample[] {
     return this.#find(ourMetric, labels).map(({ suffix, value, labels: { cluster, le } }) => {
       const sample = this.#sample(cluster, as, value);
@@ -190,7 +190,9 @@ class CompatPage {
     return this.#source.clusters.map((cluster) => this.#sample(cluster, labels, 0));
   }
 
-  /** Builds a sample. It has the label `cluster` only if there are several clusters and it is not their total. */
+  /**
+   * Builds a sample. The sample gets the label `cluster` only if the process has several clusters, and the value belongs to one of them.
+   */
   #sample(cluster: string | undefined, labels: LabelMap, value: number): Sample {
     const isNamed = cluster !== undefined && this.#source.clusters.length > 1;
     return { suffix: '', labels: { ...labels, ...(isNamed ? { cluster } : {}) }, value };

@@ -9,7 +9,8 @@ export const METRICS_PREFIX = 'etcdops_';
 
 /**
  * The possible values of a label. `cluster` means the clusters of the fleet, and `destination` and `endpoint` mean those in a cluster's
- * spec. All three change over time. A metric with a `destination` or `endpoint` label is `reset` and set again at each scrape.
+ * spec. These three sets of values change over time. A metric with a `destination` or `endpoint` label is `reset` and set again at each
+ * scrape.
  */
 export type LabelValues = readonly string[] | 'cluster' | 'destination' | 'endpoint';
 export type Labels = Readonly<Record<string, LabelValues>>;
@@ -23,8 +24,9 @@ export interface MetricOptions<L extends Labels> {
   help: string;
   labels: L;
   /**
-   * Which series are exported as zero before their first value: `all` combinations of labels (the default), or only the `expected` ones,
-   * which were requested with `expect`. The latter keeps the output small in a fleet of a thousand clusters.
+   * Which series are exported as zero before they get their first value. With `all` (the default), every combination of labels is exported.
+   * With `expected`, only the series that were requested with `expect` are exported, which keeps the output small in a fleet of a thousand
+   * clusters.
    */
   zeros?: 'all' | 'expected';
 }
@@ -64,7 +66,7 @@ export interface MetricDescription {
 
 interface Registered extends Omit<MetricDescription, 'name'> {
   removeCluster(cluster: string): void;
-  /** The object that `counter`, `gauge` or `histogram` returned, for other services that request the same metric. */
+  /** The object that `counter`, `gauge` or `histogram` returned. Other services that request the same metric get the same object. */
   facade: unknown;
 }
 
@@ -135,7 +137,7 @@ export class Metrics {
     });
   }
 
-  /** Creates every series of a cluster. Series of an unknown cluster are created by their first value. */
+  /** Creates every series of a cluster. For a cluster that was not added, each series is created when it gets its first value. */
   addCluster(cluster: string): void {
     this.#clusters.add(cluster);
     this.#removed.delete(cluster);
@@ -148,7 +150,8 @@ export class Metrics {
   }
 
   /**
-   * Registers a callback that computes gauges at each scrape. If it fails, the old values are kept. Returns a function that unregisters it.
+   * Registers a callback that computes gauges at each scrape. If the callback fails, the old values are kept. Returns a function that
+   * unregisters the callback.
    */
   onScrape(collect: () => Promise<void> | void): () => void {
     this.#collectors.add(collect);
@@ -244,7 +247,9 @@ export function createMetrics(name: string): Metrics {
   return metrics;
 }
 
-/** The lag of the event loop is sampled every 10 ms, and has no mean before the second sample. */
+/**
+ * How long to wait for the first samples of the event loop's lag. The lag is sampled every 10 ms, and has no mean before the second sample.
+ */
 const FIRST_SAMPLES_MS = 30;
 
 /**
@@ -253,7 +258,8 @@ const FIRST_SAMPLES_MS = 30;
  */
 async function startProcessMetrics(registry: Registry): Promise<void> {
   const { user, system } = process.cpuUsage();
-  // The library cannot turn off the event loop utilization metric, which is not needed here, so its timer gets the longest possible delay.
+  // The library cannot turn off the event loop utilization metric, which is not needed here. So the timer of that metric gets the longest
+  // possible delay.
   collectDefaultMetrics({ register: registry, eventLoopUtilizationTimeout: SLEEP_MS_MAX });
   for (const kind of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`);
   // These counters start at zero when they are registered, so add the CPU time that was used before.
@@ -267,7 +273,10 @@ function hasCluster(labels: Labels): boolean {
   return Object.values(labels).includes('cluster');
 }
 
-/** All combinations of label values, restricted to those named in `wanted`. Without a cluster, that label is left out. */
+/**
+ * Returns all combinations of label values that match the values in `wanted`. If `wanted` names no cluster, the label `cluster` is left
+ * out.
+ */
 function combinations(labels: Labels, wanted: Partial<Record<string, string>> = {}): Record<string, string>[] {
   let rows: Record<string, string>[] = [{}];
   for (const [name, values] of Object.entries(labels)) {

@@ -2,8 +2,8 @@ import { cancelled, systemClock, type Clock } from './clock.ts';
 import { isSaturated } from './saturation.ts';
 
 /**
- * The factor by which the interval grows while the process is short of CPU. Polling a thousand clusters takes a third of a core, so at the
- * normal rate, a process with little more CPU than that would never catch up.
+ * The factor by which the interval grows while the process is short of CPU. Polling a thousand clusters at the normal rate takes a third of
+ * a core. A process that gets little more CPU than that would never catch up with its other work.
  */
 const SATURATED_PERIODS = 8;
 
@@ -16,7 +16,7 @@ export interface PaceOptions {
 
 /**
  * A rate limiter for work that can wait. It admits one caller per interval, in order of arrival. The interval is longer while the process
- * is short of CPU, and turns that were missed during a stall are skipped.
+ * is short of CPU, and intervals that passed while the process was stalled are not made up for.
  */
 export class Pace {
   readonly #options: Required<PaceOptions>;
@@ -30,7 +30,7 @@ export class Pace {
   }
 
   /**
-   * Waits for the caller's turn. The first caller is admitted immediately.
+   * Waits until the rate limit admits the caller. The first caller is admitted immediately.
    * @throws EtcdOpsError CANCELLED
    */
   async turn(signal?: AbortSignal): Promise<void> {

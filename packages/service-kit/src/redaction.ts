@@ -12,11 +12,11 @@ const DEPTHS = ['', '*.', '*.*.', '*.*.*.'];
 
 export const REDACTED = '[redacted]';
 
-/** pino's `redact` paths: these keys at up to four levels. */
+/** The paths that the logger (pino) redacts. They match each name in `SECRET_KEYS`, at up to four levels of nesting. */
 export const SECRET_PATHS: readonly string[] = DEPTHS.flatMap((depth) => SECRET_KEYS.map((key) => depth + key));
 
 const URL_USER_INFO = /:\/\/[^\s/@"'\\]+@/g;
-/** Shorter secrets are not redacted, because they would match ordinary words. */
+/** The minimum length of a secret that is redacted. A shorter secret would also match ordinary words. */
 const SECRET_LENGTH_MIN = 6;
 
 /**

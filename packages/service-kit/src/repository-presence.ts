@@ -7,7 +7,10 @@ import { clusterPrefix, EtcdOpsError, parseObjectKey, type ObjectStore } from '@
  */
 export class RepositoryPresence {
   readonly #bus: Bus;
-  /** The key of an object that was seen, by store and cluster. While it exists, a check costs one `stat`. */
+  /**
+   * For each store and cluster, the key of an object that was seen in the repository. As long as that object exists, a check costs only one
+   * `stat`.
+   */
   readonly #seen = new Map<string, string>();
 
   constructor(bus: Bus) {
@@ -15,8 +18,8 @@ export class RepositoryPresence {
   }
 
   /**
-   * Throws if the cluster's backup folder once held backups, and now has no full snapshot and no timeline record. The result of the last
-   * full snapshot task, kept in NATS, reveals a loss from before this process started.
+   * Throws if the cluster's backup folder once held backups, and now has no full snapshot and no timeline record. To detect a loss from
+   * before this process started, the check reads the result of the last full snapshot task from NATS.
    * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
@@ -56,8 +59,8 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
 }
 
 /**
- * Finds an object whose presence shows that the repository's disk is mounted. A timeline record counts too, so that a deleted full snapshot
- * can be replaced.
+ * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot or a timeline record. If
+ * only full snapshots counted, deleting them would block the upload of a new one.
  */
 async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;

@@ -107,7 +107,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   const metrics = createMetrics(name);
   serveCompatMetrics(metrics, common.metricsCompat);
   const running: { service?: Service } = {};
-  // Health is served from the start, so that a process that is waiting for NATS is live but not ready.
+  // Serve the health endpoints from the start, so that a process that is waiting for NATS is reported as live but not ready.
   const waiting: Service = {
     name,
     run: () => Promise.resolve(),
@@ -123,7 +123,8 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using buses = await connectBuses(common, { name, logger, redaction, signal });
   const { bus, ops } = buses;
   const { stateDir, spoolDir, secretsDir, secretsRefreshMs } = common;
-  // Pods that read Secrets all have the same files, so they need no machine name for peer checks.
+  // The machine name enables the checks of which instance has the files for a cluster. Pods that read Kubernetes Secrets all have the same
+  // files, so they get no machine name.
   const machine = secretsDir === undefined ? hostname() : undefined;
   const places = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(

@@ -17,7 +17,7 @@ export interface SeriesOptions {
   help: string;
   type: 'counter' | 'gauge';
   labelNames: readonly string[];
-  /** Clusters with expected series; read at each scrape. */
+  /** The clusters for which series are exported as zero before their first value. The list is read at each scrape. */
   clusters: Iterable<string>;
 }
 

@@ -24,12 +24,12 @@ export interface ServiceContext extends AsyncDisposable {
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
   /**
-   * Counts this process's successful operations on a store from `openStore`. It takes the store instead of its spec, because the spec's
-   * Secrets are resolved before the store is opened.
+   * Counts this process's successful operations on a store from `openStore`. The parameter is the opened store instead of its spec, because
+   * the store is opened with a different spec, in which references to Secrets are resolved.
    */
   readonly successesOf: (store: ObjectStore) => number;
   readonly breakers: StoreBreakers;
-  /** Throws if the event stream may not grow by `bytes`. It is set where NATS keeps its files on this host's disk. */
+  /** Throws if the event stream may not grow by `bytes`. This function is set only if NATS keeps its files on this host's disk. */
   readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
   /**
    * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
@@ -51,7 +51,7 @@ export interface ServiceContext extends AsyncDisposable {
 
 export interface ServiceContextOptions {
   bus: Bus;
-  /** Default: `bus`. */
+  /** The connection for user requests and the restore queue. The default is `bus`. */
   ops?: Bus | undefined;
   logger: Logger;
   metrics: Metrics;

@@ -12,8 +12,8 @@ export interface BreakerOptions {
 }
 
 /**
- * Time without a response is counted in timer ticks instead of clock time, so that a process that is starved of CPU does not mistake its
- * own delay for an outage.
+ * The interval of the timer that measures how long the store has not responded. That time is counted in timer ticks instead of clock time,
+ * so that a process that is starved of CPU does not mistake its own delay for an outage.
  */
 const TICK_MS = 1_000;
 /** The store is probed when requests have had no response for this many ticks. */
@@ -44,7 +44,7 @@ export class StoreBreaker {
   #hasLastFailed = false;
   #askedMs: number;
   #isWatching = false;
-  /** How long the last probe took. A store that is always slow gets three times as long to respond. */
+  /** How long the last probe took. A store that is always slow gets three times this latency to respond to the next probe. */
   #latencyTicks = 0;
   #verdict: PromiseWithResolvers<void> | undefined;
 
@@ -110,13 +110,14 @@ export class StoreBreaker {
       if (probes >= FAILED_PROBES_MIN) this.#decide(failure);
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
-    // A late response may just be the end of a hang, so a second probe measures the usual latency.
+    // If the probe was slow, send a second probe to measure the usual latency. The first response may have been late only because the store
+    // was hanging.
     if (this.#latencyTicks >= PROBE_AFTER_TICKS) await this.#probe();
   }
 
   /**
-   * Sends a probe, and returns its error if it fails. If the store does not respond, the breaker opens early, while the probe keeps waiting
-   * until the store's timeout.
+   * Sends a probe, and returns its error if it fails. If the store does not respond, the breaker opens without waiting for the store's
+   * timeout. The probe itself keeps waiting until that timeout.
    */
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { store, probe, clock, signal } = this.#options;

@@ -8,13 +8,13 @@ import { isOutage, StoreBreaker } from './store-breaker.ts';
 type StoreSpec = ClusterSpec['store'];
 
 interface BreakersOptions {
-  /** Opens a store whose requests no breaker observes. */
+  /** Opens a store for probes. Requests to this store are not reported to any circuit breaker. */
   openStore: (spec: StoreSpec) => Promise<ObjectStore>;
   logger: Logger;
   clock: Clock;
 }
 
-/** Names the bucket or folder of a store. Clusters that differ only in their prefix share it. */
+/** Returns a name for the bucket or folder of a store. Clusters whose stores differ only in the prefix get the same name. */
 export function bucketName(spec: StoreSpec): string {
   return storePlace(spec.provider === 'Local' ? spec : { ...spec, prefix: '' })
     .replace(/ {2}/, ' ')
@@ -44,7 +44,8 @@ export class StoreBreakers implements Disposable {
     const store = bucketName(spec);
     const breaker = new StoreBreaker({
       store,
-      // The changed spec also gives the probe its own connection, so that it does not wait behind the requests of tasks.
+      // The probe opens the store with different options. That also gives the probe its own connection, so that it does not wait behind the
+      // requests of tasks.
       probe: async () => {
         const opened = await openStore(
           spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 },
@@ -71,7 +72,10 @@ export class StoreBreakers implements Disposable {
     return breaker;
   }
 
-  /** Returns the store's breaker, or undefined if no task has used the store. So a process without tasks sends no probes. */
+  /**
+   * Returns the store's breaker, or undefined if no task has used the store. This method never creates a breaker, so a process without
+   * tasks sends no probes.
+   */
   find(spec: StoreSpec): StoreBreaker | undefined {
     return this.#byAccess.get(this.#accessOf(spec));
   }

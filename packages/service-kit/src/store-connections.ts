@@ -44,8 +44,8 @@ export class StoreConnections {
   }
 
   /**
-   * Counts the successful operations on a store by all its users. While the count grows, a slow request is only queued, and is not an
-   * outage.
+   * Counts the successful operations on a store by all its users. While the count grows, the store is working, so a slow request is only
+   * waiting behind other requests.
    */
   successesOf(store: ObjectStore): number {
     return this.#successes.get(store)?.count ?? 0;

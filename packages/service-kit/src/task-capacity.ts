@@ -2,7 +2,7 @@ import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
 
 /**
  * The limits of one worker for one kind of task.
- * - `concurrencyMax` is the number of slots, of which `reserved` are kept free for other clusters or stores.
+ * - `concurrencyMax` is the number of tasks that may run at once (slots), of which `reserved` are kept free for other clusters or stores.
  * - `sizeLimits` cap large tasks. For example, `above(16, 8)` allows 8 tasks of more than 16 MiB.
  * - `intake` limits how fast the worker accepts tasks: it takes `tasks` at a time, and takes more once those have run for `patienceMs`.
  */
@@ -10,7 +10,10 @@ type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 
   Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
 
 const MIB = 1024 * 1024;
-/** At this rate, a worker gets past 30 slow tasks in two seconds, or in six seconds if it is busy. */
+/**
+ * The rate at which a worker accepts short tasks. Even with 30 slow tasks at the front of the queue, a worker reaches the tasks behind them
+ * in two seconds, or in six seconds if the worker is busy.
+ */
 const FAST_INTAKE = { tasks: 4, patienceMs: 250 };
 
 const DATABASE_TRANSFERS: Capacity = {
@@ -46,7 +49,8 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
-  // The size is that of the last full snapshot. Even a small snapshot may have a long chain, which fills a read cache of 32 MiB.
+  // The size of a restore task is the size of the last full snapshot. The minimum is high, because even a small snapshot may have a long
+  // chain of deltas, which fills a read cache of 32 MiB.
   restore: { share: 0.5, min: 40, max: 96 },
   verify: { share: 0.25, min: 48, max: 1_024 },
   merge: { share: 0.15, min: 16, max: 128 },

@@ -35,7 +35,7 @@ export interface TaskServiceOptions<K extends Task['kind']> extends Omit<
 
 const RESULTS = ['done', 'unchanged', 'already-done', 'failed', 'dead', 'released', 'cancelled'] as const;
 type Result = (typeof RESULTS)[number];
-/** All task kinds are listed, because several services in one process share the metrics. */
+/** The values of the label `kind`. All task kinds are listed, because several services in one process share the metrics. */
 const KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 const FAILURE_CODES = [...Object.keys(ERROR_CODES), 'INTERNAL'];
 
@@ -119,7 +119,10 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
   };
 }
 
-/** Returns the purpose of a task that is part of a recovery. A flush counts too, because a restore begins by uploading the backlog. */
+/**
+ * Returns the purpose of a task that is part of a recovery. A flush (an immediate upload of the backlog) is part of a recovery too, because
+ * a restore begins by uploading the backlog.
+ */
 function recoveryOf(task: Task): Purpose | undefined {
   if (task.kind === 'restore') return 'restore';
   return task.cause === 'flush' || (task.kind === 'full' && task.urgent === true) ? 'repair' : undefined;
@@ -208,7 +211,7 @@ class TaskTelemetry {
         this.#logger.info({ subject: event.subject }, 'Task returned to the queue');
         return;
       case 'bus-failed':
-        // Another worker may get the next delivery, even though this worker finished the task.
+        // Stop counting the task as running. Another worker may get the next delivery, even if this worker finished the task.
         if (event.subject !== undefined) this.#running.delete(event.subject);
         this.#logger.warn(
           { error: event.error, ...(event.subject === undefined ? {} : { subject: event.subject }) },
@@ -242,7 +245,7 @@ class TaskTelemetry {
     this.#metrics.total.add({ kind: this.#kind, cluster, result });
   }
 
-  /** Counts a message by its subject, because it may not contain a readable task. */
+  /** Updates the task counter from the subject of a queue message, because the message may not contain a readable task. */
   #countOf(subject: string, result: Result): void {
     const cluster = clusterOfTask(subject);
     if (cluster !== undefined) this.#count(cluster, result);

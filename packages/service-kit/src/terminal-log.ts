@@ -3,7 +3,7 @@ import { EVENTS_ZH } from './log-events/events-zh.ts';
 
 type LogRecord = Readonly<Record<string, unknown>>;
 
-/** The routine events that terminals do not show. Their failures are separate events, which are always shown. */
+/** The routine events that terminals do not show. If a routine step fails, the failure is a separate event, which is always shown. */
 const ROUTINE = new Set([
   'service-started',
   'service-stopped',

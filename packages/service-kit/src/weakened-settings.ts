@@ -3,7 +3,10 @@ import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/b
 import { standingWeakenings, storePlace, type ClusterRecord, type Weakening } from '@etcd-ops/core';
 import { isShorter, type Schedules } from './compare-retentions.ts';
 
-/** How long a key rotation authorizes its recipients. After that, settings with those recipients may come from an outdated file. */
+/**
+ * How long after a key rotation its new recipients are accepted without a warning. After this time, settings with those recipients may come
+ * from an outdated file.
+ */
 const ROTATION_MS = 86_400_000;
 
 const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => boolean> = {
@@ -23,8 +26,8 @@ export function schedulesOf(spec: ClusterSpec, before: ClusterSpec): Schedules {
 
 /**
  * Compares a new spec with the spec stored in the repository, and returns the ways in which the new spec protects the backups less:
- * encryption was turned off, a recipient (a public key) or a copy destination was removed, or the retention is shorter. An earlier finding
- * is kept until its setting is restored, so that a second change cannot hide the first.
+ * encryption was turned off, a recipient (a public key) or a copy destination was removed, or the retention is shorter. A weakening that
+ * was found earlier stays in the result until its setting is restored, so that a second change cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,
@@ -45,8 +48,8 @@ export function findWeakenings(
 }
 
 /**
- * Returns whether a key of `other` could not decrypt the backups of `spec`. A recipients file is on its own host, so it is assumed to
- * contain any key.
+ * Returns whether `other` has a recipient whose key could not decrypt the backups of `spec`. A recipients file cannot be read here, because
+ * it is on the host that writes the backups. So such a file is assumed to contain every recipient.
  */
 function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
   if (encryption === undefined) return other.encryption !== undefined;

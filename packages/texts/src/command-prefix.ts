@@ -1,15 +1,24 @@
 import { commandPrefix } from './prefix-env.ts';
 
-/** The commands that get the deployment's prefix. The others, such as `init` and `ui`, must run directly on a host. */
+/**
+ * The commands in which the deployment's prefix (such as a `docker compose run` call) replaces `etcd-ops`. The other commands, such as
+ * `init` and `ui`, must run directly on a host.
+ */
 const PREFIXED_COMMANDS =
   'apply at backup check cluster compact copy deleted diff export fleet gc get hash help history import info inspect list members ' +
   'merge mirror notify pin protect recover restore rollback service setup status ui-user undelete unpin usage verify version';
 
-/** Matches the start of a command. `snapshot` matches only with flags, because on its own it means the daemon of a host. */
+/**
+ * Matches the start of a command. `snapshot` matches only with flags, because plain `etcd-ops snapshot` refers to the daemon that runs on a
+ * host.
+ */
 const PROGRAM = `etcd-ops (?:${PREFIXED_COMMANDS.replaceAll(' ', '|')}|snapshot(?= -))|nats req`;
 /** Matches what may precede a command: the start of a line or column, a backquote or a colon. Elsewhere, `etcd-ops` is the product name. */
 const BEFORE = '(?<=^ ?|  |`|&& |(?<!etcd-ops): |：)';
-/** Matches the arguments of a command. They must be consumed too, because a quoted key among them may look like a command. */
+/**
+ * Matches the arguments of a command. The arguments must be part of the match, because a quoted etcd key among them could otherwise be
+ * mistaken for another command.
+ */
 const ARGUMENTS = String.raw`(?:'[^'\n]*'|\\\n|:(?! )|[^'\n:：&\x60])*`;
 /** Matches commands and quoted texts. A quoted text is a user's name or key, and is left unchanged. */
 const COMMANDS = new RegExp(String.raw`"[^"\n]*"|(?<= )'[^'\n]*'|${BEFORE}(${PROGRAM})(?![\w-])(${ARGUMENTS})`, 'gm');
@@ -49,7 +58,7 @@ function prefixCommand(program: string, rest: string, prefix: string): string {
   if (program === 'nats req') return `${compose} run ${runOptions}nats-box ${command}`;
   // Without --no-deps, `up` would also apply a clusters.yaml that is being edited.
   if (program === 'etcd-ops service') return `${compose} up --wait --no-deps${rest}`;
-  // Only the service `apply` has the flags that name the fleet's file.
+  // Use the Compose service `apply`, because only that service has the flags that name the fleet file.
   if (words === 'apply') return `${compose} run ${runOptions}apply`;
   return USES_SSH.test(command) ? `${compose} run ${runOptions}${SSH_OPTIONS} cli ${words}` : `${prefix} ${words}`;
 }

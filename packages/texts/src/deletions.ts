@@ -1,7 +1,7 @@
 import type { LocalizedText } from './language.ts';
 import { formatCount, formatNumberOf } from './table.ts';
 
-/** The facts from which lists and alarms describe a deletion. */
+/** The data from which lists and alarms build the description of a deletion. */
 export interface NamedDeletion {
   what: 'namespace' | 'definition' | 'release' | 'object' | 'objects' | 'key' | 'keys';
   name: string;
@@ -11,7 +11,7 @@ export interface NamedDeletion {
   keysBefore?: number | undefined;
   /** In an alarm, the Helm release that was uninstalled. */
   release?: { name: string; namespace: string } | undefined;
-  /** In an alarm, the deleted objects that are important enough to raise it on their own. */
+  /** In an alarm, the deleted objects that are important enough to raise an alarm on their own. */
   objects?: readonly string[] | undefined;
   /** In an alarm, the number of further deletions that it covers. */
   moreDeletions?: number | undefined;

@@ -34,7 +34,10 @@ export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshn
   return { en: parts.map(({ en }) => en).join('; '), zh: parts.map(({ zh }) => zh).join('；') };
 }
 
-/** Formats a time and its age. It rounds up like the time of the restored state, so that the same instant is always shown the same way. */
+/**
+ * Formats a time and its age. The time is rounded up to a whole second, like the time of the restored state in the same report, so that one
+ * instant is never shown as two different times.
+ */
 function describeTime(time: string, nowMs?: number): LocalizedText {
   const timeMs = Date.parse(time);
   const shown = formatReached(timeMs);

@@ -5,7 +5,7 @@ export function localize(text: string | LocalizedText, language: Language): stri
   return typeof text === 'string' ? text : text[language];
 }
 
-/** Builds a text from a function that writes it in one language. */
+/** Builds a text in both languages, by calling `write` once for each language. */
 export function inEachLanguage(write: (language: Language) => string): LocalizedText {
   return { en: write('en'), zh: write('zh') };
 }

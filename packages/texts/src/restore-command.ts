@@ -1,6 +1,9 @@
 type Value = string | number | boolean | undefined;
 
-/** A request to `etcdops.restore`, whose fields are named like the flags; `toFile` stands for a snapshot file on this host. */
+/**
+ * A request to `etcdops.restore`, whose fields are named like the flags of `etcd-ops restore`. `toFile` is the path of a snapshot file to
+ * write on this host.
+ */
 export interface RestoreCommandRequest {
   cluster?: string;
   revision?: number | undefined;
@@ -20,7 +23,7 @@ export function restoreCommandWords(placeFlags: readonly string[], request: Rest
   return ['etcd-ops', 'restore', ...placeFlags, ...restoreFlagWords(request)];
 }
 
-/** Returns the flags of that command that come from the request. */
+/** Returns the flags of `etcd-ops restore` that correspond to the fields of the request. */
 export function restoreFlagWords(request: RestoreCommandRequest): string[] {
   const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;

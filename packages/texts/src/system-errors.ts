@@ -40,7 +40,7 @@ export function quotedSystemErrorText(message: string): LocalizedText | undefine
   return textOf(message, message.match(/\bE[A-Z_]+\b/g) ?? []);
 }
 
-/** Returns the reason of any error. Only that of a system error is translated. */
+/** Returns the reason for any error, in both languages. Only the reason for a system error is translated into Chinese. */
 export function reasonText(error: unknown): LocalizedText {
   const message = error instanceof Error ? error.message : String(error);
   return systemErrorText(error) ?? { en: message, zh: message };

@@ -11,8 +11,8 @@ export function formatTime(iso: string): string {
 }
 
 /**
- * Formats a time at which a revision had certainly been reached, as a value for `--time`. Rounds up to the next whole second, because the
- * current second began before the revision.
+ * Formats a time at which a revision had certainly been reached, as a value for `--time`. It rounds up to the next whole second, because
+ * rounding down could select a time before the revision existed.
  */
 export function formatReached(timeMs: number): string {
   return formatTime(new Date(Math.ceil(timeMs / 1_000) * 1_000).toISOString());

@@ -3,8 +3,8 @@ const TERMINAL_CONTROLS = /(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
 const KEPT_AT_EACH_END = 120;
 
 /**
- * Replaces control characters by visible escapes, so that a terminal does not interpret them. JSON stays valid, because it has no raw
- * character below U+007F that is replaced.
+ * Replaces control characters by visible escapes, so that a terminal does not interpret them. A JSON text stays valid, because it never
+ * contains the replaced ASCII control characters in unescaped form.
  */
 export function visible(text: string): string {
   return text.replaceAll(TERMINAL_CONTROLS, (found) => {

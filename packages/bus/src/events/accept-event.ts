@@ -15,7 +15,7 @@ export interface Expectation {
 export type SkipReason =
   /** The message contains only rows that the reader already has, because a writer repeated them. This is harmless. */
   | 'overlap'
-  /** Revisions are missing before this message. An `EventWriter` never skips revisions, so this raises an alarm. */
+  /** Revisions are missing before this message. An `EventWriter` never skips revisions, so this reason indicates damage and is reported. */
   | 'beyond'
   | 'foreign-cluster'
   | 'foreign-timeline'
@@ -28,7 +28,10 @@ export type SkipReason =
 
 export type Verdict =
   | { verdict: 'accept'; keepFrom: Revision; next: Expectation }
-  /** The message is a start event, so rows continue from `next`. `contiguous` is false if the rows in between were never captured. */
+  /**
+   * The message is a start event, so rows continue from `next`. `contiguous` is false if the rows between the reader's position and `next`
+   * were never captured.
+   */
   | { verdict: 'reset'; contiguous: boolean; next: Expectation }
   | { verdict: 'skip'; reason: SkipReason };
 
@@ -64,7 +67,8 @@ function acceptStart(expected: Expectation | undefined, event: EventHeaders): Ve
   if (timeline === expected.timeline && clusterId !== expected.clusterId) {
     return { verdict: 'skip', reason: 'foreign-cluster' };
   }
-  // Rows that were recovered from a full snapshot (a catch-up) also count as known, if the catch-up began at this reader's position.
+  // A catch-up extracts the missed rows from a full snapshot. If the catch-up began at this reader's position, no rows are missing, and the
+  // history is contiguous.
   const known = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
   return { verdict: 'reset', contiguous: timeline === expected.timeline && known <= expected.revision, next };
 }

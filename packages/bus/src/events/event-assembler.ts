@@ -9,9 +9,9 @@ import type { StoredEvent } from './stored-message.ts';
 export type EventRead = EventMessage & {
   /** Stream sequence of the first part. */
   sequence: number;
-  /** Stream sequence of the last part. Deltas end, and the stream is trimmed, at such sequences. */
+  /** The stream sequence of the last part. A delta can end, and the stream can be trimmed, only at the last part of a message. */
   lastPartSequence: number;
-  /** Id of the writer: 32 hex digits. */
+  /** The random id of the `EventWriter` that published the message, as 32 hex digits. */
   epoch: string;
   /** The parsed rows. A start event has none. */
   rows?: RowBlock;
@@ -87,7 +87,8 @@ function rowsEvent(
     return { ...common, first: headers.first, last, rowBlock: rows.bytes, rows, digest, digestRows };
   }
   const clipped = rowsFrom(rows, keepFrom);
-  // All rows are duplicates, so only the leases are kept. The digest is dropped, because it belongs to a revision that is already known.
+  // All rows of this message are duplicates, so only its lease TTLs are kept. The digest is dropped, because it belongs to a revision that
+  // the reader already has.
   if (last < keepFrom) {
     return {
       ...common,

@@ -6,7 +6,10 @@ import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './e
 /** Version of the event format, which docs/internals/MESSAGES.md specifies. */
 const EVENT_VERSION = 1;
 const ROW_BLOCK_LENGTH_BYTES = 4;
-/** Maximum payload of an event. A larger one would be a revision of more than a gigabyte, and etcd refuses far smaller requests. */
+/**
+ * Maximum payload of an event. A larger payload would need a single revision of more than a gigabyte, which is far above etcd's request
+ * size limit.
+ */
 const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
 export const EVENT_PARTS_MAX = 65_536;
 
@@ -84,7 +87,7 @@ export function encodeHeaders(facts: EventHeaders): MsgHdrs {
  * @throws EtcdOpsError BUS_VERSION_UNKNOWN, or BUS_MESSAGE_INVALID with the name of the invalid header.
  */
 export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
-  // Copied into a map, because the client searches all headers at each lookup.
+  // Copy the headers into a map, because the NATS client would search all headers at each lookup.
   const values = new Map(source);
   const text = (name: string) => values.get(name)?.[0] ?? '';
   const version = text(NAMES.version);

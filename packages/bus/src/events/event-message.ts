@@ -18,9 +18,9 @@ export interface RowsEvent {
   digest: string | null;
   digestRows: number;
   /**
-   * The revision up to which lease TTLs are complete: every lease that rows up to this revision refer to has its TTL in this message or an
-   * earlier one. The field is absent if that revision is unknown. A writer that resumes after this message requests the TTLs for later rows
-   * again.
+   * The revision up to which lease TTLs are complete. If a row up to this revision refers to a lease, the TTL of that lease is in this
+   * message or an earlier one. The field is absent if that revision is unknown. A writer that resumes after this message asks etcd again
+   * for the TTLs of the leases in later rows.
    */
   leasesAskedTo?: Revision;
 }
@@ -58,7 +58,7 @@ export interface EventHeaders {
   epoch: string;
   timeline: number;
   clusterId: bigint;
-  /** A start event has no rows, so its `first` is its revision plus 1. */
+  /** The first revision in the message. A start event has no rows, so its `first` is its revision plus 1. */
   first: Revision;
   /** The last captured revision, including this message. For a start event, this is the event's revision. */
   last: Revision;

@@ -49,15 +49,15 @@ export interface PublishOptions {
  * 1. Every message carries the last stream sequence that this writer knows (`Nats-Expected-Last-Sequence`). The stream accepts the message
  *    only if no other message was stored since. So if two writers publish at the same sequence, one of them is refused.
  * 2. ONLY ONE MESSAGE IS IN FLIGHT. With several in flight, a message from another writer would cause only the first of them to be refused
- *    (error 10071). The other writer's message takes the sequence of the refused message, so the following messages pass the check again
- *    and are stored after a hole. This was reproduced on nats-server 2.9 and 2.15, with one server and with three. Throughput comes from
- *    batching rows while a message is in flight, not from parallel messages.
+ *    (error 10071). The other writer's message takes the sequence of the refused message. The following messages would then pass the check
+ *    again, and be stored although the refused message is missing before them. This was reproduced on nats-server 2.9 and 2.15, with one
+ *    server and with three. Throughput comes from batching rows while a message is in flight, not from parallel messages.
  * 3. An acknowledgement is accepted only if it reports exactly the next sequence.
  * 4. An unknown outcome (a timeout or a broken connection) closes this writer, because the message may still be stored later, even after
  *    the next writer has published. The next writer reads where the history ends and publishes what is missing. Readers drop the duplicate
  *    rows (accept-event.ts).
  * 5. Any disconnect closes this writer, even without an error. A server that lost its newest messages may have reused the expected sequence
- *    for another writer's message, so the check would pass by accident.
+ *    for another writer's message, so the sequence check would pass by accident.
  * 6. A message above the server's size limit is sent in several parts under the same rules. Readers accept it only if all parts are
  *    present.
  *
@@ -156,7 +156,7 @@ export class EventWriter {
       this.#publishing = false;
     }
     this.#expected = next;
-    // Every part was acknowledged, so the client no longer sends from this buffer.
+    // Free the buffer. Every part was acknowledged, so the NATS client no longer needs it.
     freeBuffer(payload);
     return { sequence: this.#lastSequence };
   }
@@ -176,8 +176,9 @@ export class EventWriter {
   }
 
   /**
-   * Overrides the position from which readers continue, which is normally derived from the end of the stream. This is needed when the last
-   * messages follow a hole, so that readers never accept them (see `connectStream`). Pass undefined if readers have no position yet.
+   * Overrides the position from which readers continue, which is normally derived from the end of the stream. An override is needed when
+   * revisions are missing before the last messages, because readers never accept those messages (see `connectStream`). Pass undefined if
+   * readers have no position yet.
    */
   writeFor(expected: Expectation | undefined): void {
     this.#expected = expected;
@@ -189,7 +190,8 @@ export class EventWriter {
   }
 
   /**
-   * Checks that readers would accept this message, and returns their next position. A message that they would skip is a bug in the writer.
+   * Checks that readers would accept this message, and returns their next position. If readers would skip the message, the writer has a
+   * bug.
    */
   #next(headers: EventHeaders): Expectation {
     if (this.#expected === undefined && headers.kind !== 'start') {
@@ -255,7 +257,7 @@ export class EventWriter {
       return await Promise.race([request, broken]);
     } finally {
       stop();
-      // The promise that lost the race may still reject.
+      // Prevent an unhandled rejection, because the request may still reject after the disconnect has won the race.
       request.catch(() => {});
     }
   }
@@ -289,8 +291,8 @@ export class EventWriter {
   }
 
   /**
-   * Builds the error for a message that exceeds the stream's size limit. The server would report a full stream indefinitely, because a
-   * partly stored message cannot be trimmed.
+   * Builds the error for a message that exceeds the stream's size limit. Without this error, the writer would wait forever: a partly stored
+   * message cannot be trimmed, so the server would keep reporting a full stream.
    */
   #tooLarge(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {

@@ -27,7 +27,10 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 const FLUSH_TIMEOUT_MS = 12_000;
 const POLL_PAUSE_MS = 50;
 const REQUEST_PAUSE_MS = 250;
-/** Tolerated clock skew. A change is timestamped by the watcher's clock, but its message by the clock of NATS. */
+/**
+ * Tolerated clock skew. The time of a change comes from the watcher's clock, but the time of its NATS message comes from the NATS server's
+ * clock.
+ */
 const CLOCK_SKEW_MS = 60_000;
 /** A watch that lags behind etcd for longer than this is not expected to catch up during the flush. */
 const LAG_MS_MAX = 10_000;
@@ -41,15 +44,18 @@ export interface FlushOptions {
   /** The point in time that the caller needs. If the store already covers it, nothing is flushed. */
   upTo?: { kind: string; timeline?: number; revision?: number; timeMs?: number } | undefined;
   timeoutMs?: number | undefined;
-  /** Set when the flush is part of a shutdown. The timeout is then fixed: it is extended neither for a CPU-starved process nor in tests. */
+  /**
+   * Set when the flush is part of a shutdown. The timeout is then exact. Otherwise it is extended while the process is starved of CPU, and
+   * in tests.
+   */
   isStopping?: boolean;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Flushes a cluster's backlog, which is the captured changes that are still in its event stream: requests a delta, and waits until it is
- * uploaded. Returns undefined once the store has all changes, and otherwise describes the missing changes. These include changes that were
- * dropped from the stream, and changes that are only in etcd because capture is paused.
+ * Flushes a cluster's backlog (the captured changes that are still in its event stream). The function requests a delta, and waits until the
+ * delta is uploaded. Returns undefined once the store has all changes, and otherwise describes the missing changes. Missing changes include
+ * those that were dropped from the stream, and those that are only in etcd because capture is paused.
  *
  * The function talks only to NATS, so a caller that flushes first needs to list the store only once.
  * @throws EtcdOpsError CANCELLED. A NATS failure is returned instead of thrown, because the uploaded backups can be used without NATS.
@@ -102,7 +108,8 @@ async function awaitDelta(
     const isLastLook = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
-    // Events that need no upload, such as changes that a full snapshot already contains, do not advance the upload position.
+    // Also check whether the task has finished, because the upload position may never advance. Some events need no upload, such as changes
+    // that a full snapshot already contains.
     const done = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
     if (done?.taskId === task.id) {
       if (done.ok) {
@@ -117,7 +124,7 @@ async function awaitDelta(
       continue;
     }
     try {
-      // While an earlier delta task is queued or running, the queue refuses the request, so it is retried.
+      // The queue refuses the request while an earlier delta task is queued or running. The request is then retried.
       isQueued = (await request()) === 'accepted';
       refusal = undefined;
     } catch (error) {
@@ -157,8 +164,8 @@ function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
 }
 
 /**
- * Returns the reason why etcd may have changes that are not in the stream. Losing etcd after all its changes were captured is not such a
- * reason.
+ * Returns the reason why etcd may have changes that are not in the event stream. Returns undefined if etcd became unreachable only after
+ * all its changes were captured.
  */
 function whyUncaptured(capture: CaptureFacts): string | undefined {
   const { watching, failingSince, failure, revision = Infinity, seen, lagMs = 0 } = capture;

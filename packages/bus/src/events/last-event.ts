@@ -12,7 +12,10 @@ export interface TailState {
   /** Size limit of the stream; -1 for none. */
   bytesMax: number;
   last?: LastEvent;
-  /** The newest scanned start event after which a new full snapshot is needed: the first capture, a new timeline, or lost revisions. */
+  /**
+   * The newest scanned start event that requires a new full snapshot. Such an event marks the first capture, a new timeline, or lost
+   * revisions.
+   */
   beginning?: Beginning;
   /** The position after the last message that readers accept. */
   expected?: Expectation;
@@ -27,15 +30,15 @@ export interface StreamHeaders {
 }
 
 /**
- * Number of newest messages that are scanned first. A stream whose changes are all uploaded has far fewer. More are scanned only if no
- * complete message is found.
+ * Number of newest messages that are scanned first. A stream has far fewer messages than this when all its changes are uploaded. More
+ * messages are scanned only if no complete message is found.
  */
 const SCANNED_MESSAGES_MAX = 1_024;
 const SCAN_GROWTH = 8;
 
 /**
- * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, it ignores an unfinished
- * group of parts and the messages after a hole.
+ * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, it ignores a split
+ * message whose last parts are missing, and all messages that follow missing revisions.
  */
 export async function readTailState(
   bus: Bus,

@@ -30,8 +30,8 @@ export class PartJoiner {
   #group: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
 
   /**
-   * `trimmedBelow` is the first sequence of the stream. A trimmed stream may begin with only the last part of a message. Callers that need
-   * only headers set this option, so that the message is still accepted.
+   * `trimmedBelow` is the first sequence of the stream. A trimmed stream may begin with only the last part of a split message. If
+   * `trimmedBelow` is set, that incomplete first message is still accepted. Only callers that need just the headers may set it.
    */
   constructor(options: { trimmedBelow?: number } = {}) {
     this.#trimmedBelow = options.trimmedBelow ?? 0;
@@ -77,7 +77,7 @@ export class PartJoiner {
     return headers.part === headers.parts ? { ...this.#finish(stored.sequence), ...skipped } : skipped;
   }
 
-  /** Discards the unfinished group, if there is one. */
+  /** Discards the parts of an incomplete message, if there are any. */
   end(): Skipped | undefined {
     const group = this.#group;
     this.#group = undefined;

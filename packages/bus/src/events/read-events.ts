@@ -42,7 +42,10 @@ export async function* readEvents(bus: Bus, cluster: string, options: ReadEvents
   flushSkipped();
 }
 
-/** Returns whether `next` extends a skipped range, so that thousands of messages after one hole are reported only once. */
+/**
+ * Returns whether `next` continues a range of skipped messages. Ranges are merged, so that thousands of skipped messages after one missing
+ * revision are reported only once.
+ */
 function isNextOf(stretch: Skipped, next: Skipped): boolean {
   return stretch.reason === next.reason && stretch.lastSequence + 1 === next.firstSequence;
 }

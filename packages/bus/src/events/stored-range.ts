@@ -12,9 +12,15 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 /** Up to this many messages, single requests are faster than creating a consumer. */
 const DIRECT_MESSAGES_MAX = 16;
 const DIRECT_IN_FLIGHT = 16;
-/** Headers are read with single requests only from streams up to this size, because such a request also returns the payload. */
+/**
+ * The maximum size of a stream whose headers are read with one request per message. Such a request also returns the payload, which is
+ * wasteful for a larger stream.
+ */
 const DIRECT_HEADERS_STREAM_BYTES_MAX = 128 * 1024;
-/** Maximum bytes of one pull; a single message always fits. A whole batch is in memory at a time, and twice while it arrives. */
+/**
+ * The maximum bytes of one pull request. A single message always fits within this limit. A whole batch is held in memory, and takes twice
+ * its size while it arrives.
+ */
 const BATCH_BYTES = 2 * 1024 * 1024;
 /** Maximum overhead that the server counts for a message in addition to its payload, in bytes. */
 const ENVELOPE_BYTES_MAX = 64 * 1024;
@@ -73,7 +79,8 @@ async function* messagesOneByOne(
 }
 
 async function messageAt(bus: Bus, cluster: string, sequence: number): Promise<StoredEvent | undefined> {
-  // A replica may lag, and old streams may not allow direct gets: only the leader can confirm that a message is gone.
+  // Try any replica first, and fall back to the leader. Only the leader can confirm that a message is gone, because a replica may lag, and
+  // old streams may not allow direct gets.
   const stored = await messageAtReplica(bus, cluster, sequence).catch(() => undefined);
   return stored ?? messageAtLeader(bus, cluster, sequence);
 }

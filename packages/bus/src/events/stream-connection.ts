@@ -10,8 +10,8 @@ import { StreamFollower, wholeEvents, type LastEvent } from './stream-follower.t
 import { hasNoHole, streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /**
- * Limits concurrent reads. After a reconnect, a watcher reads one message of up to 1 MB for each of its clusters, and NATS closes a
- * connection that has 64 MB of pending data (`max_pending`).
+ * Limits concurrent reads. After a reconnect, a watcher reads one message of up to 1 MB for each of its clusters. Too many of these reads
+ * at once would break the connection, because NATS closes a connection that has 64 MB of pending data (`max_pending`).
  */
 const WHOLE_READS = new Semaphore(8);
 
@@ -46,8 +46,8 @@ interface SeenStream {
 
 /**
  * Checks a whole stream for missing revisions, by reading its headers like a reader that starts at the known position. An `EventWriter`
- * never skips revisions, but a damaged block, lost and reused sequences, or a manual purge can leave a hole. Readers never accept rows
- * after a hole, and the writer would not notice, because it reads only the end of the stream.
+ * never skips revisions, but a damaged block, lost and reused sequences, or a manual purge can leave a hole (missing revisions). Readers
+ * never accept rows after a hole. Without this check, the writer would not notice the hole, because it reads only the end of the stream.
  *
  * A stream grows long while uploads fail, so `earlier` lets this call skip the range that a previous call checked. The range is skipped
  * only if its first and last messages are unchanged and no message is missing anywhere. Pass `all` if the headers have just been read.
@@ -80,8 +80,9 @@ export async function connectStream(
     // A reader without a position accepts only a start event, because rows would have no history to continue.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
-    // Trimming keeps the last part of an uploaded message. If the server has lost its newest messages, trimming can also delete the first
-    // part of a new message, which makes that message unreadable.
+    // A message whose first part was trimmed is normally harmless, because trimming keeps the last part of an uploaded message. But if the
+    // server has lost its newest messages, trimming can also delete the first part of a message that is not uploaded yet. That message is
+    // unreadable.
     const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
     if (!isUnreadable) reader.push(whole);
   }
@@ -97,8 +98,9 @@ export async function connectStream(
 }
 
 /**
- * Checks whether the messages that were read earlier are still in the stream. The server reuses sequences only from the end of a stream: if
- * a message is unchanged, so are all before it.
+ * Checks whether the messages that were read earlier are still in the stream. It is enough to check the last of these messages. The server
+ * loses messages and reuses their sequences only at the end of a stream, so if one message is unchanged, all earlier messages are unchanged
+ * too.
  */
 async function isStillThere(
   bus: Bus,
@@ -124,7 +126,7 @@ async function isStillThere(
 
 async function* none(): AsyncGenerator<never> {}
 
-/** Returns whether a reader reaches or passes a given point of the stream. */
+/** Returns whether a reader of the stream gets to the given timeline and revision, or beyond, without a missing revision. */
 export function isReached(
   { expected }: StreamConnection,
   { timeline, revision }: { timeline: number; revision: Revision },

@@ -34,8 +34,8 @@ export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFact
 
 /**
  * Returns the first sequence of a stream. nats-server 2.9.10 reports 0 if it was killed between creating a block file and writing to it,
- * and refuses to start a consumer there. In that case the sequence is calculated from the message count. If the stream also has a hole, the
- * result is too high, and readers treat the earlier messages as lost.
+ * and refuses to start a consumer at sequence 0. In that case the sequence is calculated from the message count. If messages are also
+ * missing in the middle of the stream, the result is too high, and readers treat the earlier messages as lost.
  */
 function firstSequenceOf({ first_seq: first, last_seq: last, messages }: StreamState): number {
   return first === 0 && messages > 0 ? last - messages + 1 : first;

@@ -22,7 +22,8 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 /** The error codes for insufficient storage, which differ between a single server and a NATS cluster. */
 const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
 /**
- * Headroom for the events that a stopping watcher still sends. NATS drops the oldest messages of a stream whose limit falls below its size.
+ * Extra space that the stream of a removed cluster keeps when its size limit is lowered, for the events that a stopping watcher still
+ * sends. NATS drops the oldest messages of a stream whose limit falls below its size.
  */
 const SPARE_BYTES = 64 * 1024 * 1024;
 
@@ -44,7 +45,8 @@ export async function withEventStream<T>(
     await ensureEventStream(bus, cluster, options);
   }
   const written = await writeSpec();
-  // A cluster that is added again counted as removed until its spec was written, so its stream may just have been deleted.
+  // Ensure the stream a second time. If this cluster was removed earlier, it counted as removed until the spec was written, so an uploader
+  // may just have deleted its stream.
   await ensureEventStream(bus, cluster, options);
   return written;
 }
@@ -84,7 +86,8 @@ export async function releaseStream(
  */
 export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   const jsm = await bus.slowJsm();
-  // The `operator` role may purge every stream, but may not write to this bucket.
+  // Delete the upload position by purging the bucket's stream. The `operator` role may purge every stream, but may not write to the state
+  // bucket.
   const purge = (key: string) => jsm.streams.purge(bucketStream(STATE_BUCKET), { filter: stateSubject(key) });
   try {
     const managed = new Set(await clusterSpecs(bus).keys());

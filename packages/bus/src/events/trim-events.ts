@@ -6,8 +6,9 @@ import { hasNoHole, type StreamFacts } from './stream-facts.ts';
 
 /**
  * Deletes the messages up to `throughSequence`, which MUST already be stored durably elsewhere, and returns how many were deleted. The last
- * message is always kept, because the next writer resumes from it, and because a purge past the end would change the stream's last
- * sequence. `facts` is the state of the stream as read on this same connection. Without it, the last message is looked up.
+ * message is always kept, for two reasons: the next writer resumes from that message, and a purge past the end would change the stream's
+ * last sequence. `facts` is the state of the stream as read on this same connection. If `facts` is not given, the last message is looked
+ * up.
  */
 export async function trimEvents(
   bus: Bus,

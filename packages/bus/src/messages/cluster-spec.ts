@@ -60,9 +60,9 @@ const snapshotsFields = z.strictObject({
   schedule: cronSchema.default(SPEC_DEFAULTS['snapshots.schedule']),
   /** The compression of full snapshots and deltas. */
   codec: z.enum(['none', 'gzip', 'zlib', 'zstd']).default('none'),
-  /** Default 1. */
+  /** The compression level. The default is 1. */
   compressionLevel: z.number().int().min(1).max(19).exactOptional(),
-  /** 0 turns deltas off. */
+  /** The interval between deltas. 0 turns deltas off. */
   deltaPeriodMs: z
     .union([z.literal(0), periodMsSchema])
     .default(parseDuration(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])),
@@ -83,7 +83,7 @@ const snapshotsSchema = snapshotsFields.refine(
   },
 );
 
-/** By default, a member is defragmented only if that frees this many bytes, and this share of its file. */
+/** By default, a member is defragmented only if that frees at least this many bytes, and at least this percentage of its database file. */
 export const DEFRAG_GAIN_MIN = { bytes: 64 * 1024 * 1024, percent: 20 };
 
 const defragSchema = z.strictObject({
@@ -221,21 +221,22 @@ export const clusterSpecFields = z.strictObject({
   deletionAlarm: deletionAlarmSpecSchema.exactOptional(),
   timeouts: timeoutsSchema.prefault({}),
   /**
-   * IANA time zone of the schedules. It belongs to the spec, because schedulers that used their hosts' zones would compute different ticks.
+   * IANA time zone of the schedules. The zone is part of the spec, because schedulers in different time zones would otherwise compute
+   * different run times.
    */
   timezone: z.string().min(1).max(64).default('UTC'),
   /** Maximum size of the backlog in NATS, in bytes. The watcher pauses capture at this limit. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
   /**
-   * Confirms that this cluster may take over a repository that holds a diverged history. The value identifies the fence that `status`
-   * shows, and lifts only that fence.
+   * Confirms that this cluster may take over a repository that holds a diverged history. The value is the id of the fence that blocks the
+   * cluster's backups, as shown by `status`. Only that fence is lifted.
    */
   takeOver: z.string().min(1).max(64).exactOptional(),
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */
   labels: z.record(labelKeySchema, z.string().max(256)).exactOptional(),
   /**
-   * `operator` means that the cluster was registered individually, so applying a clusters file that does not list it leaves it unchanged.
-   * The field is absent if the cluster was registered from a file.
+   * `operator` means that the cluster was registered individually, so `apply` leaves the cluster unchanged even if the clusters file does
+   * not list it. The field is absent if the cluster was registered from a file.
    */
   managedBy: z.literal('operator').exactOptional(),
 });

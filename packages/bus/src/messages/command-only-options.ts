@@ -12,7 +12,10 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('a request cannot make a restorer read files on its host', 'fromFile fromVersion memberConfig'),
   ...because('NATS stores requests, so give bcrypt hashes in "passwordHashes":{"root":"$2b$..."}', 'keepPassword'),
   ...because('a request cannot choose who owns files on the host of a restorer', 'owner'),
-  ...because('the certificates and keys of a host must be restored by running the command on that host', 'filesTo filesHost filesOverwrite'),
+  ...because(
+    'the certificates and keys of a host must be restored by running the command on that host',
+    'filesTo filesHost filesOverwrite',
+  ),
   ...because('a request cannot make a restorer replace the data of an etcd', 'replace'),
   ...because('a restorer does not write the checkpoint of a mirror', 'forMirror'),
   ...because('a restorer uses its own decryption keys and temporary directory', 'identityFile identityCommand tempDir'),

@@ -5,7 +5,10 @@ import { isoTimeSchema } from './tasks/task-base.ts';
 export const consoleActionSchema = z.object({
   version: z.literal(1),
   time: isoTimeSchema,
-  /** The user is absent for a sign-in attempt with an unknown name, and for a session from the link of `etcd-ops ui`. */
+  /**
+   * The name of the user. It is absent for a sign-in attempt with an unknown name, and for a session that was started with the one-time
+   * link of `etcd-ops ui`.
+   */
   user: z.string().max(200).exactOptional(),
   role: z.string().max(64).exactOptional(),
   cluster: z.string().max(200).exactOptional(),

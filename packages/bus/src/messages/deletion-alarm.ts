@@ -123,7 +123,7 @@ export const standingAlarmsSchema = z.object({
 });
 export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
 
-/** Counts the keys that were deleted since `revision`. The count is checked against the cluster when it reaches `checkAt`. */
+/** Counts the keys that were deleted since `revision`. The count is compared with the live cluster when the count reaches `checkAt`. */
 const lossSchema = z.object({
   id: deletionIdSchema,
   revision: revisionSchema,
@@ -132,7 +132,10 @@ const lossSchema = z.object({
   checkAt: countSchema,
 });
 
-/** The state of deletion detection, which uploaders carry from one delta to the next. No backup depends on it. Keys are latin1 text. */
+/**
+ * The state with which uploaders detect mass deletions. It is saved between one delta and the next. No backup depends on this state. etcd
+ * keys in it are encoded as latin1 text.
+ */
 export const deletionWatchSchema = z.object({
   version: z.literal(1),
   timeline: timelineSchema,
@@ -147,13 +150,16 @@ export const deletionWatchSchema = z.object({
     .exactOptional(),
   /** Until this time, controllers may still be deleting the dependents of a deleted object. */
   cascadeUntilMs: z.number(),
-  /** Some revisions of the last hour with their times, oldest first. They show which encrypted objects were created recently. */
+  /**
+   * Some revisions of the last hour with their times, oldest first. An encrypted object cannot be read, so its creation revision is
+   * compared with these revisions to tell whether it was created recently.
+   */
   milestones: z.array(z.object({ revision: revisionSchema, atMs: z.number() })).exactOptional(),
   /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
   /**
-   * Recent writes of encrypted Namespaces and CRDs, which cannot be read and may have begun a deletion. `isLikely` means that there is
-   * indirect evidence that the write set a deletionTimestamp.
+   * Recent writes of encrypted Namespaces and CRDs. The objects cannot be read, so any of these writes may have begun a deletion.
+   * `isLikely` means that there is indirect evidence that the write set a deletionTimestamp.
    */
   suspects: z
     .array(
@@ -164,14 +170,17 @@ export const deletionWatchSchema = z.object({
         bytes: countSchema,
         isLikely: z.boolean(),
         /**
-         * For a CRD: which writes had sizes that suggest a deletion. `mark` is the write of the deletionTimestamp, and `answer` adds the
-         * API server's follow-up write.
+         * For a CRD, which writes had the sizes that are typical of a deletion. `mark` means only the write that sets the
+         * deletionTimestamp. `answer` means that write and also the API server's follow-up write.
          */
         sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
     )
     .exactOptional(),
-  /** The newest deletion in each area (a namespace or top-level prefix), which the next delta may continue. */
+  /**
+   * The newest deletion in each area (a namespace or top-level prefix). Such a deletion may still be in progress, and may continue in the
+   * next delta.
+   */
   open: z.array(
     z.object({
       area: z.string(),
@@ -191,7 +200,10 @@ export const deletionWatchSchema = z.object({
       raisedMs: z.number(),
       taskId: nameSchema,
       awaited: z.array(z.string()),
-      /** The alarm also stays open until these claims have these volumes, and these nodes have these labels and taints. */
+      /**
+       * The alarm stays open until each PersistentVolumeClaim in `disks` has its listed volume again, and each node in `nodes` has its
+       * listed labels and taints again.
+       */
       disks: z.array(z.object({ claim: z.string(), volume: z.string() })).exactOptional(),
       nodes: z.array(z.object({ key: z.string(), settings: z.array(z.string()) })).exactOptional(),
       /** Later deletions that match this pattern are added to this alarm's series. */

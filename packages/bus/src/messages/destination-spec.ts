@@ -12,8 +12,8 @@ export const destinationNameSchema = z
   );
 
 /**
- * A copy destination, which is a secondary store of a cluster. It receives copies of those objects in the primary store that its own
- * retention policy would keep.
+ * A copy destination, which is a secondary store of a cluster. An object in the primary store is copied to the destination if the
+ * destination's retention policy would keep that object.
  */
 const destinationSchema = z.strictObject({
   name: destinationNameSchema,
@@ -23,8 +23,8 @@ const destinationSchema = z.strictObject({
   /** How often to check for new objects to copy. */
   periodMs: periodMsSchema.default(300_000),
   /**
-   * Makes the destination an off-site copy: pins and their removal are copied too, each scheduled test restore includes it, and it accepts
-   * copies from only one store.
+   * Makes the destination an off-site copy, which has three effects. Pins and their removal are copied too. Each scheduled test restore
+   * also tests the destination. The destination accepts copies from only one store.
    */
   replica: z.boolean().exactOptional(),
 });

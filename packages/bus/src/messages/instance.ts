@@ -12,20 +12,24 @@ export const instanceSchema = z.object({
   machine: z.string(),
   /** The clusters that this instance cannot serve. Only the first few entries include the error, so that the record stays small. */
   unable: z.array(z.object({ cluster: nameSchema, since: isoTimeSchema, failure: failureSchema.exactOptional() })),
-  /** The clusters that another instance cannot serve, and that this instance has since checked successfully. */
+  /**
+   * The clusters that another instance cannot serve, but this instance can. This instance has checked its access after the other instance
+   * reported the problem.
+   */
   able: z.array(nameSchema),
   /** The consumers from which this instance pulls tasks. */
   queues: z.array(z.string()),
   /** Digests of the tasks that recently failed because of the files on this machine. */
   failedTasks: z.array(z.string()),
   /**
-   * The public key files of this instance. No server would reject an outdated file, so the instances compare their files with each other.
+   * The files with encryption recipients (public keys) on this instance. Encrypting with an outdated file causes no error, so the instances
+   * compare their files with each other to detect outdated files.
    */
   recipients: z.array(z.object({ path: z.string(), digest: z.string(), modifiedAt: isoTimeSchema })),
 });
 export type Instance = z.infer<typeof instanceSchema>;
 
-/** A machine whose services cannot serve a cluster, and leave it to the services on another machine. */
+/** A machine whose services cannot serve a cluster. They leave the work for that cluster to the services on another machine. */
 export const unableMachineSchema = z.object({
   host: z.string(),
   services: z.array(z.string()),

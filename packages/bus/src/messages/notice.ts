@@ -23,7 +23,7 @@ export const noticeSchema = z.object({
   command: z.array(z.string()),
   /** The path and anchor of the manual's section on this problem. */
   manual: z.string(),
-  /** What the problem affected when the alert was sent, such as members. */
+  /** The things that the problem affected when the alert was sent, such as the names of etcd members. */
   extent: z.array(z.string()),
   /** The rank of the problem among those with the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
@@ -41,7 +41,7 @@ export type LoggedAlert = z.infer<typeof noticeSchema>;
 export const noticesSchema = z.object({ version: z.literal(1), notices: z.array(noticeSchema) });
 export type Notices = z.infer<typeof noticesSchema>;
 
-/** The scheduler that sends notifications. A released lease has no holder. */
+/** The lease that names the one scheduler that sends notifications. A released lease has no `holder`. */
 export const senderLeaseSchema = z.object({ version: z.literal(1), holder: z.string().exactOptional() });
 export type SenderLease = z.infer<typeof senderLeaseSchema>;
 

@@ -15,9 +15,9 @@ const etcdFactsSchema = z.object({
         clientUrl: z.string().max(2_048).exactOptional(),
         /** For a member that does not answer, this is when it last answered this watcher. */
         answeredAt: isoTimeSchema.exactOptional(),
-        /** The version is absent if the member does not answer. */
+        /** The member's etcd version. It is absent if the member does not answer. */
         version: z.string().max(64).exactOptional(),
-        /** As in `members -o json`. */
+        /** The state of the member, as in `etcd-ops members -o json`. */
         state: z.string().max(64).exactOptional(),
         /** The member's data has diverged from the majority. */
         differs: z.literal(true).exactOptional(),
@@ -68,7 +68,9 @@ const etcdFactsSchema = z.object({
     .exactOptional(),
   /** The names of members that still form a majority, but that none of the configured endpoints reaches. */
   elsewhere: z.array(z.string().max(200)).max(64).exactOptional(),
-  /** The time since which no member has responded. The other fields then show the last successful reading. */
+  /**
+   * The time since which no member has responded. While this field is set, the other fields show the result of the last successful poll.
+   */
   silentSince: isoTimeSchema.exactOptional(),
   /** When this watcher first saw each problem of the members, by the id of the problem. */
   problemsSince: z.record(z.string(), isoTimeSchema).exactOptional(),
@@ -100,7 +102,7 @@ export const captureFactsSchema = z.object({
    * null.
    */
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
-  /** The end of the last long idle period, and the revision during that period. */
+  /** The last long period without writes: when it ended, and etcd's revision during that period. */
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
   /** How far the watcher's clock is ahead of the store's, while they differ by more than a minute. */
   clockSkew: z.object({ host: z.string(), aheadSeconds: z.number().int() }).exactOptional(),
@@ -113,7 +115,10 @@ export const captureFactsSchema = z.object({
 });
 export type CaptureFacts = z.infer<typeof captureFactsSchema>;
 
-/** The watcher that captures a cluster. Ownership only distributes the work: `EventWriter` keeps two writers from mixing their events. */
+/**
+ * The watcher that captures a cluster. Ownership only distributes the clusters among the watchers. Correctness does not depend on it,
+ * because `EventWriter` keeps two watchers from mixing their events.
+ */
 export const ownerSchema = z.object({
   version: z.literal(1),
   /** The name of the watcher, which is unique per process. */

@@ -21,8 +21,8 @@ const ROUNDS_MAX = 8;
 const VERSION = 1;
 
 /**
- * Reads a document that a service of another version may have written. Unknown fields are skipped, even where the schema refuses them to
- * catch typing errors in user input. Everything else must match the schema.
+ * Reads a document that a service of another version may have written. Unknown fields are skipped. This also applies to strict schemas,
+ * which normally refuse unknown fields to catch typing errors in user input. Everything else must match the schema.
  * @throws EtcdOpsError BUS_VERSION_UNKNOWN for a later `version`, BUS_MESSAGE_INVALID
  */
 export function readTolerantly<T>(

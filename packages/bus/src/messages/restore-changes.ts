@@ -33,7 +33,10 @@ export const restoreChangesShape = {
 export const restoreChangesSchema = z.strictObject(restoreChangesShape);
 export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
 
-/** The task version that introduced each of these options. An older worker would skip the field, and restore something else. */
+/**
+ * The task version that introduced each of these options. A task that uses an option gets at least that version, because an older worker
+ * would ignore the option and restore the wrong data.
+ */
 export const CHANGES_SINCE = {
   leases: 2,
   leaseUnknownTtlSeconds: 1,

@@ -14,7 +14,10 @@ const dataDirsSchema = z
   .check(checkDataDirs);
 type DataDirs = { member: string; dataDir: string; walDir?: string }[];
 
-/** Rejects conflicting directories up front. Otherwise the restore might fail only half an hour later, on the restorer's host. */
+/**
+ * Rejects conflicting directories when the request is validated. Otherwise the restore might fail only half an hour later, on the
+ * restorer's host.
+ */
 function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$ZodRawIssue[] }): void {
   const members = new Set<string>();
   const places: string[] = [];
@@ -50,7 +53,7 @@ const startFilesShape = {
   key: pathSchema.exactOptional(),
 };
 
-/** What a restore writes, and for which membership; shared by the requests and the task. */
+/** The options that say which files a restore writes, and for which members. Restore requests and the restore task share these options. */
 export const restoreOptionsShape = {
   /** One data directory for each member to write, with the member's name. */
   dataDirs: dataDirsSchema,

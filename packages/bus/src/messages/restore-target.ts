@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 const onTimeline = { timeline: timelineSchema.exactOptional() };
-/** etcd accepts keys of any length up to its request size limit. */
+/** An etcd key. The limit is generous, because etcd accepts keys of any length up to its request size limit. */
 export const keySchema = z.string().min(1).max(65_536);
 
 export const namespaceSchema = z.string().min(1).max(253);

@@ -35,8 +35,8 @@ export const retentionSchema = z
     extendLocks: z.boolean().exactOptional(),
     gcPeriodMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['retention.gcPeriodMs'])),
     /**
-     * Time between marking an object for deletion and deleting it. A reader without write access cannot protect the objects that it reads,
-     * so it must finish within this time.
+     * Time between marking an object for deletion and deleting it. A process that reads backups without write access to the store cannot
+     * protect those objects from deletion, so it must finish reading within this time.
      */
     graceMs: z
       .number()

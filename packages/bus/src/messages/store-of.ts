@@ -42,8 +42,8 @@ export function mistakenFolders(
 }
 
 /**
- * Returns a copy of a spec with a different primary store. A spec that is read from a copy destination was written for the source, so it
- * lists the new primary store among its destinations.
+ * Returns a copy of a spec with a different primary store. If the spec lists that store as a copy destination, the entry is removed. This
+ * happens when the spec was read from a copy destination, because it was written for the original primary store.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
   const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));

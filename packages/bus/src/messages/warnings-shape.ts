@@ -9,5 +9,8 @@ export const warningsShape = {
   warningFacts: z.array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) })).optional(),
 };
 
-/** The same fields for an answer that has them only on its first page, and only if there are warnings. */
+/**
+ * The fields of `warningsShape`, all optional. They are for a paged reply, which has them only on its first page, and only if there are
+ * warnings.
+ */
 export const optionalWarningsShape = { ...warningsShape, warnings: warningsShape.warnings.exactOptional() };

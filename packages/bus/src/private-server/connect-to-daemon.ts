@@ -4,14 +4,15 @@ import { connectBus, type Bus } from '../connection.ts';
 import { readConnectionFile } from './start-private-server.ts';
 
 /**
- * The timeout is long because the relay shares its event loop with the caller, which may be a daemon that is busy starting its services.
+ * The timeout for connecting to the daemon's nats-server. It is long, because the connection goes through a relay in this process, which
+ * may be a daemon that is busy starting its services.
  */
 const CONNECT_TIMEOUT_MS = 60_000;
 
 /**
  * Connects to the nats-server that a daemon runs in its state directory, and reconnects when the daemon restarts. Each start has a new port
- * and token, but the NATS client reconnects only to its initial addresses. So it connects to a TCP relay in this process, which looks up
- * the current port. The relay grants no access, because the server still demands its token.
+ * and token, but the NATS client reconnects only to its initial addresses. So the client connects to a TCP relay in this process, and the
+ * relay looks up the current port. The relay gives other local users no access, because the server still requires its token.
  * @throws EtcdOpsError BUS_UNREACHABLE when no daemon runs there now.
  */
 export async function connectToDaemon(stateDir: string, name: string): Promise<Bus> {

@@ -37,7 +37,8 @@ const ERRORS_BYTES_MAX = 4096;
 
 /** Starts nats-server as a child process that ends when this process does, even after SIGKILL. */
 export async function startGuarded(binary: string, configPath: string): Promise<GuardedChild> {
-  // Detached, because Ctrl-C signals the whole foreground process group, and the server must keep running while we drain.
+  // Start the server in its own process group. Ctrl-C signals the whole foreground process group, but the server must keep running while
+  // the daemon shuts down gracefully.
   const child = spawn('/bin/sh', ['-c', WRAPPER, 'etcd-ops-nats', binary, configPath], {
     stdio: ['pipe', 'ignore', 'pipe'],
     detached: true,

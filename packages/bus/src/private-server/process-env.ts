@@ -1,5 +1,6 @@
 /**
- * Returns the environment variables of this process. They are read only here, so that callers can pass different values to all other code.
+ * Returns the environment variables of this process. Only this function reads `process.env`. Other code takes the variables as a parameter,
+ * so that callers can pass different values.
  */
 export function processEnv(): NodeJS.ProcessEnv {
   return process.env;

@@ -14,7 +14,7 @@ export async function processStart(pid: number): Promise<string | undefined> {
   if (stat === undefined) return (await psField(pid, 'lstart=')) ?? (isOpaque(pid) ? UNKNOWN_START : undefined);
   // The name in parentheses may contain blanks and parentheses, so fields are counted from the last closing one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  // A zombie process has already exited. Only its exit status has not been collected yet.
+  // Treat a zombie process as gone. It has already exited, and only its exit status has not been collected yet.
   if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
   const boot = (await readOrUndefined('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
   return `${boot}/${fields[19]}`;

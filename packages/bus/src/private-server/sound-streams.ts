@@ -8,8 +8,8 @@ import { privateStorePath } from './start-private-server.ts';
 
 /**
  * Checks that all streams have valid sequence numbers. Since 2.10, nats-server marks a deleted message with a record that has bit 62 set in
- * its sequence (`tbit` in server/filestore.go). Version 2.9 reads that as a real sequence and continues counting from it, so the damage
- * remains even after upgrading again.
+ * its sequence (`tbit` in server/filestore.go). After a downgrade, version 2.9 reads that marker as a real sequence number, and continues
+ * counting from it. The invalid numbers remain even after upgrading again.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function requireSoundStreams(bus: Bus): Promise<void> {

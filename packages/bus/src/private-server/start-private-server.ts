@@ -41,15 +41,15 @@ export const connectionFileSchema = z.object({
 export type ConnectionFile = z.infer<typeof connectionFileSchema>;
 
 /**
- * nats-server accepts connections only after it has loaded its streams. After a crash it reads them completely, which may mean gigabytes
- * from a slow disk.
+ * The timeout for starting nats-server. The server accepts connections only after it has loaded its streams. After a crash it reads the
+ * streams completely, which may mean reading gigabytes from a slow disk.
  */
 const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
 const POLL_MS = 10;
 /**
- * A practically unlimited storage limit for JetStream. Its default is three quarters of the free disk space at startup, which on a nearly
- * full disk would not cover the size limits of the streams.
+ * A practically unlimited storage limit for JetStream. JetStream's default limit is three quarters of the free disk space at startup. On a
+ * nearly full disk, that would not cover the size limits of the streams.
  */
 const RESERVED_BYTES_MAX = 2 ** 50;
 const LOG_BYTES_MAX = 10 * 1024 * 1024;
@@ -179,8 +179,8 @@ function config(paths: Paths, token: string): string {
 }
 
 /**
- * Stops a server that outlived its daemon because the wrapper script was killed too. That server would write to the same files as the new
- * one.
+ * Stops a server that outlived its daemon because the wrapper script was killed too. The orphaned server would otherwise write to the same
+ * files as the new server.
  */
 async function stopOrphan(paths: Paths): Promise<void> {
   const pid = await orphanPid(paths);
@@ -200,8 +200,8 @@ async function stopOrphan(paths: Paths): Promise<void> {
 }
 
 /**
- * Returns the pid of an orphaned server. The pid file remains after a crash and pids are reused, so the process must have our configuration
- * file in its arguments.
+ * Returns the pid of an orphaned server. The pid file remains after a crash and pids are reused, so a process counts as the orphaned server
+ * only if our configuration file is among its arguments.
  */
 async function orphanPid(paths: Paths): Promise<number | undefined> {
   const pid = await readPid(paths.pidFile);

@@ -16,8 +16,8 @@ const LOCK_NAME = /^daemon\.lock\.(\d{1,15})$/;
 const TRIES_MAX = 10;
 
 /**
- * Ensures that only one daemon uses a state directory. nats-server itself locks nothing, and two servers on one store diverge silently.
- * A directory that is shared between machines is not protected.
+ * Ensures that only one daemon uses a state directory. nats-server itself locks nothing, and two servers that share a data directory would
+ * diverge without reporting an error. A directory that is shared between machines is not protected.
  * @throws EtcdOpsError STATE_DIR_LOCKED naming the holder
  */
 export async function lockStateDir(stateDir: string): Promise<StateLock> {
@@ -41,15 +41,15 @@ function isLockedByKernel(descriptor: number): boolean {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
     env: { PATH: '/usr/bin:/bin' },
   });
-  // A lock conflict prints nothing, whereas a file system without lock support prints an error.
+  // flock(1) prints nothing if another process holds the lock, but prints an error on a file system without lock support.
   return status === 1 && stderr.length === 0;
 }
 
 /**
  * Creates the lock file `daemon.lock.<n>`, which contains the holder's pid and start time. A lock is stale once that process has exited,
- * even by SIGKILL. A stale lock is not deleted but superseded by number n + 1, which only one process can create. If stale files were
- * deleted first, a second process could delete the new lock of the first. A process that finds a higher number after creating its own file
- * has lost the race and gives up its lock.
+ * even by SIGKILL. A process does not delete a stale lock file, but creates the file with the number n + 1, which only one process can do.
+ * If stale files were deleted first, two processes could both try to delete one, and the slower process could delete the new lock of the
+ * faster one. A process that finds a higher number after creating its own file has lost the race and gives up its lock.
  */
 async function createLockFile(stateDir: string): Promise<StateLock> {
   const start = await processStart(process.pid);

@@ -113,7 +113,10 @@ export const READS_EVENTS = [
 
 export const TRIMS_EVENTS = `${API}.STREAM.PURGE.*`;
 
-/** Permission to delete the event streams of removed clusters, and the streams that must be excluded from that permission. */
+/**
+ * Permission to delete the event streams of removed clusters. The wildcard matches all streams, so the other streams must be excluded with
+ * `deny` rules.
+ */
 export const REMOVES_EVENTS = `${API}.STREAM.DELETE.*`;
 export const REMOVES_FIXED_STREAMS = [
   ...SHARED_STREAMS,
@@ -123,8 +126,8 @@ export const REMOVES_FIXED_STREAMS = [
 ].map((stream) => `${API}.STREAM.DELETE.${stream}`);
 
 /**
- * Returns the subjects that deny a role with access to event streams any access to the shared streams. `own` lists the task kinds that the
- * role processes.
+ * Returns the subjects to deny to a role that has access to the event streams, so that the role cannot also access the streams that all
+ * clusters share. `own` lists the task kinds that the role processes.
  */
 export function keepsOffSharedStreams(own: readonly TaskKind[]): string[] {
   const foreign = TASK_KINDS.filter((kind) => !own.includes(kind)).map((kind) => taskDurable(kind, ANY_POOL));

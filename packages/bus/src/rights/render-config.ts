@@ -12,10 +12,7 @@ export interface AccountsOptions {
   comment?: readonly string[];
 }
 
-/**
- * Maximum number of responses to one request. A task needs one each for its progress, result and dead letter, and a few for the queue
- * itself.
- */
+/** The maximum number of replies that a NATS user may send to one request (`allow_responses` in the server's configuration). */
 const RESPONSES_MAX = 4;
 
 /** Renders the accounts and their users in the syntax of nats-server 2.9 and newer. */
@@ -110,8 +107,8 @@ export interface ServerOptions {
     routes: readonly string[];
     tls?: TlsFiles;
     /**
-     * The password of the user `ROUTES_OWNER`. A node has access to all accounts, so without this password or TLS, anyone who can reach the
-     * cluster port has full access.
+     * The password of the user `ROUTES_OWNER`. A NATS node has access to all accounts. So without this password or TLS, anyone who can
+     * reach the cluster port can connect as a node and gets full access.
      */
     password?: string | undefined;
     /** Route pooling is on by default, and turning it off needs nats-server 2.10. */
@@ -148,7 +145,8 @@ export function renderServer(options: ServerOptions): string {
 
 function renderCluster(cluster: NonNullable<ServerOptions['cluster']>): string[] {
   const { listen, routes, tls, password, hasPool = true } = cluster;
-  // A listed route takes its credentials from its URL, not from `authorization` (server/route.go, sendRouteConnect).
+  // Put the credentials into each route's URL. nats-server takes the credentials for a configured route from its URL, and not from
+  // `authorization` (server/route.go, sendRouteConnect).
   const signIn = password === undefined ? '' : `${ROUTES_OWNER}:${encodeURIComponent(password)}@`;
   return [
     'cluster {',

@@ -34,8 +34,8 @@ import {
 
 /**
  * The two NATS accounts. OPS has the user requests, the queue of restores and their records. CORE has everything else. Two accounts are
- * needed because permissions within one account can be bypassed: the server delivers the result of a consumer or a direct get to any
- * subject in the account (see docs/internals/MESSAGES.md).
+ * needed because a client can bypass its publish permissions within one account. It can ask the server to deliver the result of a consumer
+ * or a direct get to any subject in the account (see docs/internals/MESSAGES.md).
  */
 export const ACCOUNTS = ['CORE', 'OPS'] as const;
 export type Account = (typeof ACCOUNTS)[number];
@@ -219,7 +219,8 @@ export const ROLES: readonly Role[] = [
       '$JS.FC.>',
       writesBucket(USERS_BUCKET),
     ],
-    // The commands use the inbox of `reader-ops` if a key or credentials file does not name the role.
+    // This user may also subscribe to the inbox of `reader-ops`. Commands use that inbox when they log in with a key or credentials file,
+    // which does not reveal the role.
     subscribe: ['_INBOX.>', inboxOf('operator-ops'), inboxOf('reader-ops'), PROGRESS, ...RESULTS],
   },
   {
@@ -270,8 +271,9 @@ export const SHOWN_IN_OPS: readonly string[] = TASK_KINDS.filter((kind) => kind 
 );
 
 /**
- * Results of restores are also visible in CORE, where the history keeps them. This lets the scheduler, which has no access to OPS, send
- * notifications of failed restores. Nothing flows back from CORE to OPS this way.
+ * The subjects of the OPS account that are also visible in the CORE account. These are the results of restores, which the task history in
+ * CORE keeps. This lets the scheduler, which has no access to OPS, send notifications of failed restores. Nothing flows back from CORE to
+ * OPS this way.
  */
 export const SHOWN_IN_CORE: readonly string[] = ['etcdops.done.restore.>', 'etcdops.dead.restore.>'];
 
@@ -292,8 +294,8 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
 }
 
 /**
- * Pool consumers are named after hosts, so their names cannot be listed here. The wildcard is safe because the queue of OPS contains only
- * restores.
+ * Returns the permissions of a worker for every pool. Pool consumers are named after hosts, so their names cannot be listed here, and a
+ * wildcard is used. The wildcard is safe, because the queue in the OPS account contains only restores.
  */
 function workerRightsInAllPools(kind: 'restore'): string[] {
   const api = (verb: string): string => `$JS.API.CONSUMER.${verb}.${TASKS_STREAM}.*`;
@@ -314,8 +316,8 @@ function inboxOf(role: string): string {
 }
 
 /**
- * The roles for which installations of version 0.1 have secrets, in environment variables of nats-server or in Compose volumes. A newer
- * role without a secret gets no user, so that NATS still starts after an upgrade.
+ * The roles that already existed in version 0.1. Every installation has secrets for these roles, in environment variables of nats-server or
+ * in Compose volumes. If a newer role has no secret, it gets no NATS user, so that NATS still starts after an upgrade.
  */
 export const ROLES_OF_FIRST_VERSION: ReadonlySet<string> = new Set([
   'scheduler',

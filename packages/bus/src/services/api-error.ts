@@ -10,8 +10,8 @@ export const apiErrorSchema = z.object({ error: refusalSchema });
 export type ApiErrorBody = z.infer<typeof apiErrorSchema>;
 
 /**
- * Returns the matching HTTP status, for tools that show the NATS service error code. It follows the error's exit code: 2 is wrong usage, 5
- * and 6 mean that the wanted backup is not available, and 7 that the target is occupied.
+ * Returns the matching HTTP status, for tools that show the NATS service error code. The status is derived from the error's exit code. Exit
+ * code 2 means wrong usage, 5 and 6 mean that the requested backup is not available, and 7 means that the restore target is occupied.
  */
 export function statusOf(body: ApiErrorBody): number {
   const { code } = body.error;

@@ -4,8 +4,8 @@ import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messa
 import { callApi } from './call-api.ts';
 
 /**
- * Requests one page of cluster reports from `etcdops.fleet`. Only the first request carries `confirm`, which checks the stores, because
- * later pages come from the same listing.
+ * Requests one page of cluster reports from `etcdops.fleet`. The field `confirm` makes the restorer list the stores again. Only the first
+ * request carries it, because later pages use the same listing.
  */
 export async function askFleetPage(
   bus: Bus,
@@ -17,7 +17,7 @@ export async function askFleetPage(
     return await ask({ confirm });
   } catch (error) {
     if (isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
-    // Restorers up to 0.5 refuse the field.
+    // Retry without `confirm`, because restorers up to version 0.5 refuse that field.
     return await ask({});
   }
 }

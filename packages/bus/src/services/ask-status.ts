@@ -3,7 +3,7 @@ import type { Bus } from '../connection.ts';
 import { statusAnswerSchema, type StatusAnswer } from '../messages/api/status-api.ts';
 import { callApi } from './call-api.ts';
 
-/** Number of clusters per page. A restorer reads this many well within the timeout of a request. */
+/** Number of clusters per page. A restorer can read the status of this many clusters well within the timeout of a request. */
 const PAGE_CLUSTERS = 100;
 
 /**

@@ -13,9 +13,9 @@ import { errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 const REFUSE_AFTER_MS = 4_000;
 
 /**
- * Answers requests to an endpoint that is disabled in this process, with an error that explains how to enable it. Another restorer may
- * serve the endpoint, so this subscription is outside their queue group and takes no requests from them. The error is sent after a delay,
- * and a client uses only the first reply.
+ * Answers requests to an endpoint that is disabled in this process, with an error that explains how to enable it. Another restorer may have
+ * the endpoint enabled. So this subscription is not part of the endpoint's queue group, and takes no requests away from that restorer. The
+ * error is sent after a delay, so that a real reply arrives first. A client uses only the first reply.
  */
 export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedText): Disposable {
   const subject = apiSubject(endpoint);
@@ -37,7 +37,7 @@ export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedTe
   };
   const subscription = bus.nc.subscribe(subject, {
     queue: 'switched-off',
-    // The connection may have closed during the wait.
+    // Ignore errors, because the connection may have closed during the delay.
     callback: (failure, message) => void (failure ?? refuse(message).catch(() => undefined)),
   });
   return { [Symbol.dispose]: () => subscription.unsubscribe() };

@@ -22,7 +22,7 @@ export function parseRequestText(text: string): unknown {
 }
 
 /**
- * The request header of clients that format the reply themselves. The service then skips the verdict, the suggested correction and the time
- * zone conversion.
+ * A request header that a client sets if it formats the reply itself. The service then skips the verdict, the suggested correction and the
+ * time zone conversion.
  */
 export const PLAIN_HEADER = 'Etcd-Ops-Plain';

@@ -54,7 +54,8 @@ export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   /** Returns a timeout for this request, if it needs a different timeout than the endpoint's. */
   timeoutOf?(request: Request): number | undefined;
   /**
-   * A separate concurrency limit for an endpoint whose requests may wait a long time. They then do not count against the service's limit.
+   * A separate concurrency limit for an endpoint whose requests may wait a long time. Requests to such an endpoint do not count against the
+   * service's limit.
    */
   concurrentMax?: number;
 }
@@ -72,7 +73,7 @@ export interface ServeApiOptions {
   concurrentMax?: number;
   /** Formats a reply or an error as JSON for a human reader. If this function fails, the plain reply is sent. */
   word?: (reply: Record<string, unknown>, request: AnsweredRequest) => Promise<string>;
-  /** Receives the original error for logging, when the reply says only INTERNAL. */
+  /** Receives an unexpected error for logging. The reply to the client contains only the code INTERNAL. */
   onError?: (endpoint: string, error: unknown) => void;
 }
 
@@ -263,9 +264,9 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
 }
 
 /**
- * Corrects the statistics of an endpoint. The library stops timing when the handler returns, which for an asynchronous handler is before
- * the work is done. It also counts only thrown errors, and our wrapped handlers never throw. Its counters are not a public interface, so
- * they are left unchanged if they cannot be found.
+ * Corrects the statistics of an endpoint. The NATS client library stops timing when the handler returns, but an asynchronous handler
+ * returns before its work is done. It also counts only thrown errors, and our wrapped handlers never throw. The library's counters are not
+ * a public interface, so this function does nothing if it cannot find them.
  */
 function noteAnswer(
   service: Service,

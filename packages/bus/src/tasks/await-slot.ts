@@ -22,11 +22,14 @@ export interface WaitOptions {
   onEvent: (event: TaskEvent) => void;
 }
 
-/** A shorter wait is neither recorded nor logged. */
+/** The interval at which a waiting task is checked. A wait that is shorter than this is neither recorded nor logged. */
 const POLL_MS = 1_000;
 /** The record of a waiting task is renewed at this interval, so an older record means that its worker has died. */
 export const WAIT_RECORD_MS = 30_000;
-/** How long a user's request may wait for an unreachable store. The request must not take effect long after the user has given up. */
+/**
+ * How long a user's request may wait for an unreachable store. The limit ensures that the request does not take effect long after the user
+ * has given up.
+ */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /**
  * How often a waiting task is offered to other instances. The interval grows with each delivery, and a worker offers at most ten tasks a
@@ -35,9 +38,9 @@ const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 
 /**
- * Waits until this worker has a slot (capacity to run one more task), and keeps the task unacknowledged meanwhile. From time to time it
- * hands the task back if another worker is pulling. The task's record says why it waits, and marks this delivery as `released`. Such a
- * delivery does not count as an attempt, even if this worker dies.
+ * Waits until this worker has a slot (capacity to run one more task), and keeps the task unacknowledged meanwhile. From time to time, the
+ * function hands the task back to the queue if another worker is asking for tasks. The task's record says why the task waits, and marks
+ * this delivery as `released`. Such a delivery does not count as an attempt, even if this worker dies.
  * @returns `returned` if the task was handed back to the queue, or the failure of a request that has waited too long for its store.
  */
 export async function awaitSlot(
@@ -57,7 +60,7 @@ export async function awaitSlot(
       await delay(POLL_MS, undefined, { signal }).catch(() => {});
       if (cancel.aborted) return 'cancelled';
       const { obstacle } = claim;
-      // After a lost connection, another worker may have the task, or NATS may have lost it.
+      // Stop waiting after a lost connection, because another worker may have the task by now, or NATS may have lost the task.
       if (stop.aborted || bus.disconnects !== disconnects) break;
       if (obstacle === undefined) {
         if (recorded !== undefined) await records.endWaiting(task, now());

@@ -15,7 +15,8 @@ export type DispatchOutcome = 'accepted' | 'busy' | 'duplicate';
 /**
  * Puts a task into the work queue. By default, a scheduled task's message id is built from its scheduled time (`tick`), so that several
  * schedulers queue it only once. Other tasks use their own id.
- * @throws EtcdOpsError BUS_MESSAGE_INVALID, BUS_FAILED, or BUS_UNREACHABLE: the task may have been queued nevertheless.
+ * @throws EtcdOpsError BUS_MESSAGE_INVALID, BUS_FAILED, or BUS_UNREACHABLE. After BUS_UNREACHABLE, the task may have been queued
+ * nevertheless.
  */
 export async function dispatchTask(
   bus: Bus,

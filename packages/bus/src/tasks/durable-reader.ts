@@ -13,7 +13,10 @@ export interface ReaderOptions {
   ackWaitMs: number;
 }
 
-/** Messages from a durable consumer that several processes share. Each goes to one process, and is redelivered until it is acknowledged. */
+/**
+ * Messages from a durable consumer that several processes share. Each message goes to one process, and is redelivered until it is
+ * acknowledged.
+ */
 export interface Batch {
   lines: { subject: string; sequence: number; text: string }[];
   /** Acknowledges all messages. If an acknowledgement is lost, the message is redelivered. */

@@ -15,7 +15,9 @@ export interface HostRestore {
 const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
-/** Returns the pools that no restorer serves. It checks repeatedly, because a restorer is invisible between two pull requests. */
+/**
+ * Returns the pools that no restorer serves. It checks repeatedly, because a restorer cannot be detected between two of its pull requests.
+ */
 export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): Promise<string[]> {
   let missing = [...pools];
   const read = async (): Promise<string[]> => {

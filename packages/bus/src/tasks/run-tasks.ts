@@ -17,7 +17,10 @@ import { TaskSlots, type SlotOptions } from './task-slots.ts';
 
 export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, TaskNeeds<K> {
   kind: K;
-  /** How quickly the worker pulls tasks. By default, it pauses while `concurrencyMax` tasks are in their first second. */
+  /**
+   * How quickly the worker pulls tasks. By default, the worker stops pulling while `concurrencyMax` of its tasks have been running for less
+   * than a second.
+   */
   intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;
@@ -57,7 +60,10 @@ const DRAIN_TIMEOUT_MS = 20_000;
 const ABORT_GRACE_MS = 2_000;
 const PULL_EXPIRES_MS = 30_000;
 const TROUBLE_PAUSE_MS = 500;
-/** How often the consumer of a queue that is never empty is checked. */
+/**
+ * How often a worker checks its NATS consumer if the queue is never empty. Otherwise the consumer is checked when the queue appears to be
+ * empty.
+ */
 const POLL_PERIOD_MS = 60_000;
 
 /**
@@ -152,7 +158,8 @@ class TaskLoop<K extends Task['kind']> {
     if (await endsWithin(work, this.#options.drainTimeoutMs ?? DRAIN_TIMEOUT_MS)) return;
     this.#abort.abort(this.#signal.reason);
     if (await endsWithin(work, ABORT_GRACE_MS)) return;
-    // A handler ignored its signal. Another worker may start the task now, because handlers are idempotent.
+    // Return the remaining tasks to the queue, although their handlers have ignored the abort signal. Another worker may safely start such
+    // a task, because handlers are idempotent.
     await Promise.all([...this.#received.keys()].map((delivery) => this.#runner.release(delivery)));
   }
 
@@ -193,7 +200,7 @@ class TaskLoop<K extends Task['kind']> {
       this.#received.delete(delivery);
       settled.resolve();
     });
-    // The promise rejects only while the connection is closing, which also ends the next pull.
+    // The rejection can be ignored. The promise rejects only while the connection is closing, and then the next pull ends too.
     this.#received.set(
       delivery,
       ended.catch(() => {}),
@@ -205,7 +212,8 @@ class TaskLoop<K extends Task['kind']> {
   #ensureConsumer(): Promise<string> {
     const { disconnects } = this.#bus;
     const ms = performance.now();
-    // A restarted server may have lost the newest messages of its queue, and the loss may become visible only later.
+    // Check the consumer after each reconnect, and also periodically. A restarted server may have lost the newest messages of its queue,
+    // and the loss may become visible only later.
     const isOld = disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > POLL_PERIOD_MS;
     if (this.#consumer === undefined || isOld) {
       this.#ensuredAt = { disconnects, ms };

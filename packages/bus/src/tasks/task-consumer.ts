@@ -14,7 +14,10 @@ export interface TaskConsumerOptions {
   onUnreadable?: (error: EtcdOpsError) => void;
 }
 
-/** Messages waiting for a delayed redelivery count against this limit, so it must be high enough never to be reached. */
+/**
+ * The consumer's limit of unacknowledged messages. Messages that wait for a delayed redelivery count against this limit, so it must be high
+ * enough never to be reached.
+ */
 const ACK_PENDING_MAX = 10_000;
 const TRIES_MAX = 5;
 
@@ -32,7 +35,8 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
     deliver_policy: DeliverPolicy.All,
     replay_policy: ReplayPolicy.Instant,
     ack_wait: nanos(options.ackWaitMs),
-    // With a delivery limit, the message would stay in the queue undelivered, and block its cluster's tasks indefinitely.
+    // Allow unlimited deliveries. With a limit, a task that reached it would stay in the queue undelivered, and block its cluster's tasks
+    // indefinitely.
     max_deliver: -1,
     max_ack_pending: ACK_PENDING_MAX,
     // `backoff` is not set, because it replaces ack_wait and breaks working() and delayed naks.
@@ -64,8 +68,8 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
 
 /**
  * Purges the unreadable tasks, or reports them if this role has no permission to purge. The roles of individual services may not purge the
- * queue, because it also holds the tasks of other services, which they could not put back. A recreated consumer still delivers all readable
- * tasks. Only the subjects of the unreadable tasks stay blocked.
+ * queue, because the queue also holds the tasks of other services, and a service has no permission to queue those tasks again. A recreated
+ * consumer still delivers all readable tasks. Only the subjects of the unreadable tasks stay blocked.
  */
 async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
   try {

@@ -6,7 +6,7 @@ import type { Bus } from '../connection.ts';
 const ACK_TRIES_MAX = 3;
 const NANOS_PER_MS = 1_000_000;
 
-/** One delivery of a task from the work queue, with the replies that the queue understands. */
+/** One delivery of a task from the work queue. Its methods send the acknowledgements that JetStream understands. */
 export class TaskDelivery {
   readonly #bus: Bus;
   readonly #message: Msg;
@@ -54,7 +54,7 @@ export class TaskDelivery {
 
   /**
    * Removes the task from the queue without a result, and waits for the confirmation like `ack`. No reason is sent, because nats-server 2.9
-   * would not recognise the message with one.
+   * does not recognise a termination that includes a reason.
    */
   async term(): Promise<void> {
     await this.#settle('+TERM');
@@ -79,7 +79,7 @@ export class TaskDelivery {
   }
 
   #answer(words: string): void {
-    // On a closed or draining connection this would throw; the task is then redelivered after its acknowledgement timeout.
+    // Send nothing on a closed connection, where the call would throw. The task is then redelivered after its acknowledgement timeout.
     if (!this.#bus.nc.isClosed()) this.#message.respond(words);
   }
 }

@@ -23,5 +23,8 @@ export type TaskEvent =
   /** A newer version of etcd-ops wrote the task, so it is left to a worker of that version. */
   | { type: 'newer'; subject: string; error: EtcdOpsError }
   | { type: 'consumer-gone' }
-  /** Unreadable tasks occupy their subjects, and this worker may not purge the queue. All other tasks are processed. */
+  /**
+   * The queue has unreadable tasks, which block new tasks of the same kind and cluster. This worker has no permission to purge the queue.
+   * All other tasks are processed.
+   */
   | { type: 'tasks-unreadable'; error: EtcdOpsError };

@@ -7,7 +7,10 @@ export interface TaskContext {
   signal: AbortSignal;
   /** Number of this attempt, from 1. */
   attempt: number;
-  /** The task may have run before, even if this is its first attempt: a run that is handed back does not count as one. */
+  /**
+   * True if the task may have run before. This can be true even in the first attempt, because a run that was handed back to the queue does
+   * not count as an attempt.
+   */
   isRedelivered: boolean;
   progress: (report: ProgressReport) => void;
   /** The last finished task of this kind for this cluster. */
@@ -20,12 +23,13 @@ export interface TaskOutcome {
   /** False when there was nothing to do: such a task adds no entry to the task history. */
   changed?: boolean;
   /**
-   * Set if the work had already been done earlier. The records then get this time, so that the work does not look more recent than it is.
+   * The time at which the work was done, if it had already been done before this run. The task records then use this time, so that the work
+   * does not look more recent than it is.
    */
   doneAtMs?: number;
 }
 
-/** A handler that returns nothing reports a change without details. */
+/** The function that does the work of a task. If it returns nothing, the task history records a change without details. */
 export type TaskHandler<K extends Task['kind']> = (
   task: TaskOf<K>,
   context: TaskContext,

@@ -8,13 +8,16 @@ export interface IntakeOptions {
   patienceMs: number;
 }
 
-/** CPU time counts towards `patienceMs` only by this share, because in a busy process a task is probably just waiting for the CPU. */
+/**
+ * The weight with which CPU time counts towards `patienceMs`. It is below 1, because a task in a busy process is probably just waiting for
+ * the CPU, and is not really slow.
+ */
 const CPU_WEIGHT = 1 / 3;
 const POLL_MS = 50;
 
 /**
  * The clock for `patienceMs`: the event loop's idle time, plus a share of the CPU time. The clock does not advance while the process is
- * starved of CPU, because more tasks would then only delay each other until their requests time out.
+ * starved of CPU, so no further tasks are pulled then. More tasks would only delay each other until their requests time out.
  */
 function availableMs(): number {
   const { user, system } = process.cpuUsage();

@@ -6,7 +6,10 @@ import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
  * limiter, `TaskSlots`, uses them to decide which task gets a slot to run in.
  */
 export interface TaskNeeds<K extends Task['kind']> {
-  /** Returns the name of the task's store. Tasks of one store share its slots. By default each cluster counts as a store. */
+  /**
+   * Returns the name of the task's store. Slots are shared fairly between stores. By default, each cluster is treated as if it had its own
+   * store.
+   */
   storeOf?: (task: TaskOf<K>) => string | undefined;
   /** Returns what prevents the task from running. It is called often while a task waits, so it MUST NOT make network requests. */
   obstacleOf?: (task: TaskOf<K>) => Obstacle | undefined;

@@ -37,8 +37,8 @@ export class TaskRecords {
   }
 
   /**
-   * Works like `attemptsAt`, but also deletes the leftover record of an earlier task, which NATS lost or whose worker died. Otherwise
-   * `status` would show the failure of that task indefinitely.
+   * Works like `attemptsAt`, but also deletes a leftover record of an earlier task. Such a record remains if NATS lost the earlier task, or
+   * its worker died. Otherwise `status` would show the failure of that task indefinitely.
    */
   async takeOverAttempts(task: TaskAddress): Promise<Attempt | undefined> {
     const found = await readable(this.#attempts.get(attemptKey(task)));
@@ -115,8 +115,9 @@ export class TaskRecords {
   }
 
   /**
-   * Records the last finished task. The recorded tick only moves forward, so a late redelivery cannot replace a newer tick. `before` is the
-   * entry that was read when the task began. If it is still current, no second read is needed.
+   * Records the last finished task. The recorded scheduled time (tick) only moves forward, so a task that is redelivered late cannot
+   * replace the record of a newer run. `before` is the entry that was read when the task began. If that entry is still current, no second
+   * read is needed.
    */
   async recordLastDone(task: Task, done: LastDone, before?: Stored<LastDone>): Promise<void> {
     const key = lastDoneKeyOf(task);

@@ -70,11 +70,14 @@ interface NextAttempt {
 /** Redelivery delay after a NATS error before the work started. It is not a failure of the task, so the delay is short. */
 const BUS_RETRY_MS = 1_000;
 /**
- * Redelivery delay of a task that is left to other workers. While they are busy, the task comes back to this worker, so the delay prevents
- * a busy loop.
+ * The redelivery delay of a task that this worker leaves to other workers. While those workers are busy, the queue delivers the task to
+ * this worker again, so the delay prevents a busy loop.
  */
 const HAND_OVER_MS = 500;
-/** Redeliveries tolerated while the first worker may still be running: one hour at 30 s each. */
+/**
+ * The maximum number of redeliveries during which a task is left to its first worker, which may still be running it. At 30 s per
+ * redelivery, this is one hour.
+ */
 const ORPHAN_REDELIVERIES_MAX = 120;
 /**
  * Redelivery delay of a task from a newer version. The task is left to newer workers for half an hour, which is the time allowed for an
@@ -165,7 +168,7 @@ export class TaskRunner<K extends Task['kind']> {
       this.#options.onEvent({ type: 'already-done', task });
       return undefined;
     }
-    // The attempt counts before it runs, so that a task that crashes its worker still uses up attempts.
+    // Count the attempt before it runs, so that a task that crashes its worker still uses up its attempts.
     const attempt = Math.max(delivery.deliveries - (earlier?.released ?? 0), (earlier?.attempts ?? 0) + 1);
     const failure = earlier?.failure ?? vanished();
     const next = { attempt, earlier, before };
@@ -184,8 +187,9 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   /**
-   * Reads the attempts of a task. No attempt begins while the record says that the task is waiting, so all deliveries since then count as
-   * released. Old servers also count a delivery to the pull request of a stopped worker (nats-io/nats-server, pull request 5338).
+   * Reads the record of a task's attempts. No attempt begins while the record says that the task is waiting. So all deliveries since the
+   * wait began are counted as `released`, and not as attempts. This correction is needed because old servers also count a delivery to the
+   * pull request of a worker that has stopped (nats-io/nats-server, pull request 5338).
    */
   async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
     const found = await this.#records.takeOverAttempts(task);
@@ -198,7 +202,7 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
-    // If the search fails, the handler will hit the same error and report it.
+    // Ignore a failed search for an earlier result, because the handler will hit the same error and report it.
     const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
     const found = this.#unreported.of(task) ?? (await this.#unreported.search(task, poll));
     if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
@@ -207,7 +211,10 @@ export class TaskRunner<K extends Task['kind']> {
     return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, durationMs: 0, outcome: found };
   }
 
-  /** Sends no reply, so the queue redelivers the task unless its worker reports before then. This delivery does not count as an attempt. */
+  /**
+   * Leaves a task to the worker that is still running it. No acknowledgement is sent, so the queue redelivers the task unless that worker
+   * reports its result first. This delivery does not count as an attempt.
+   */
   async #leave(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
     await this.#withRetries(delivery, () => this.#records.countReleased(task, this.#options.now()));
     this.#options.onEvent({ type: 'left', task });
@@ -277,13 +284,15 @@ export class TaskRunner<K extends Task['kind']> {
   ): Promise<void> {
     const { delivery, task, cancel } = received;
     const { abortSignal, stopSignal, needs, onEvent } = this.#options;
-    // Services are stopped one after another. A task that was returned to the queue before this service stops would be started again
-    // immediately.
+    // If the process is stopping, wait until this service is stopped too. Services are stopped one after another, and this service would
+    // immediately restart a task that was returned to the queue earlier.
     const isStopping = isEtcdOpsError(error, 'CANCELLED') && error.facts['stopping'] === 'process';
     if (isStopping && !stopSignal.aborted) await once(stopSignal, 'abort');
-    // Other workers may have returned the task in the meantime because this one was running it.
+    // Read the attempts again. While this worker ran the task, other workers may have received it, left it to this worker, and updated the
+    // record.
     const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
-    // Another worker may have received the task before this worker wrote anything, and finished first. The next delivery finds that result.
+    // Another worker may have received the same task before this worker wrote anything, and may have finished first. The task is then
+    // returned to the queue, and its next delivery finds that worker's result.
     const isHandledElsewhere = async () => (await this.#findUnreported(task, attempt)) !== undefined;
     if (isStopping || abortSignal.aborted || (await isHandledElsewhere())) await this.release(delivery, task, latest);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
@@ -360,7 +369,8 @@ export class TaskRunner<K extends Task['kind']> {
   #attemptsMax(lastDone: LastDone | undefined, task: Task): number {
     const { attemptsMax } = this.#options;
     const usual = typeof attemptsMax === 'number' ? attemptsMax : attemptsMax(lastDone, task);
-    // The scheduler retries these tasks itself, so that the queue is free for user requests between the attempts.
+    // A task that the scheduler has queued as a retry gets only one attempt. The scheduler retries such tasks itself, so that the queue is
+    // free for user requests between the attempts.
     return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
   }
 
@@ -451,8 +461,9 @@ export class TaskRunner<K extends Task['kind']> {
 }
 
 /**
- * Retries a NATS operation until it succeeds, as long as there is a connection. A bucket's leader election is short, and returning the task
- * to the queue in the meantime would count as an attempt. Without a connection, the queue redelivers the task to another worker.
+ * Retries a NATS operation until it succeeds, as long as there is a connection. Retrying is better than returning the task to the queue,
+ * which would count as an attempt, because the usual cause is a short leader election in NATS. Without a connection, the queue redelivers
+ * the task to another worker.
  * @throws the last error
  */
 async function whileConnected<T>(

@@ -7,11 +7,11 @@ import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 //
 // These rules always hold:
 // - At most `concurrencyMax` tasks run at once, and larger tasks have lower limits. This bounds memory and disk use, and leaves slots for
-//   small tasks. If scheduled tasks fill the first size limit, one user request may exceed that limit, because all their stores may have
-//   become slow at once.
-// - The last slots of each limit are reserved. They are not given to a cluster that already has a slot, to a store that has as many slots
-//   as are still free, or to scheduled tasks of a cluster that was recently slow. If there is only one cluster or store, nothing is
-//   reserved for others.
+//   small tasks. If scheduled tasks occupy all slots of the smallest size limit, one user request may exceed that limit. Otherwise the
+//   request would be stuck when the stores of all those tasks become slow at once.
+// - The last slots of each limit are reserved. A task does not get a reserved slot if its cluster already has a slot, or if its store
+//   already has at least as many slots as are still free. Nor does a scheduled task of a cluster that was recently slow. If there is only
+//   one cluster or store, nothing is reserved for others.
 // - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
 //   task needs the slot.
 
@@ -45,7 +45,7 @@ export interface Obstacle {
 }
 
 export interface TaskSize {
-  /** A task of unknown size counts as just above the smallest size limit. */
+  /** The size of the task. A task of unknown size is treated as just above the smallest size limit. */
   bytes?: number | undefined;
   /** Free space of the disk that the task writes to. */
   roomBytes?: number | undefined;
@@ -60,7 +60,7 @@ export interface SlotDemand {
   isRequested: boolean;
   createdMs: number;
   obstacle: () => Obstacle | undefined;
-  /** Called at most once, and only if the size decides whether some task may start. */
+  /** Measures the size of the task. It is called at most once, and only if the size decides whether some task may start. */
   measure: () => Promise<TaskSize>;
 }
 
@@ -75,7 +75,7 @@ export interface SlotClaim extends Disposable {
   readonly decided: Promise<void>;
   /** Aborted when the task must stop because its store is unreachable. The reason is the failure of the store. */
   readonly preempted: AbortSignal;
-  /** Preempts a running task whose store is unreachable, if it has little work to lose. */
+  /** Stops the running task if its store is unreachable and the task has only recently started, so that little work is lost. */
   checkStore(): void;
 }
 
@@ -242,7 +242,8 @@ export class TaskSlots {
         usage.running++;
         usage.hasRequest ||= entry.isRequested;
         usage.clusters.add(entry.cluster);
-        // A slow task may be caused by the cluster's etcd, so it must not count against the other clusters that use the same store.
+        // Do not count a slow task against its store. The cause may be the cluster's etcd, and the other clusters that use the same store
+        // must not suffer from it.
         if (!this.#isDemoted(entry)) usage.byStore.set(entry.store, (usage.byStore.get(entry.store) ?? 0) + 1);
       }
       return usage;
@@ -256,7 +257,7 @@ export class TaskSlots {
     const free = concurrencyMax - running + (hasSpare && running === concurrencyMax ? 1 : 0);
     if (free <= 0) return false;
     if (free > reserved || running === 0 || !hasSeveral('clusters')) return true;
-    // Measuring may show that the cluster is slow.
+    // A task whose size is not measured yet gets no reserved slot, because the measurement may show that its cluster is slow.
     if (entry.bytes === Infinity || clusters.has(entry.cluster) || this.#isDemoted(entry)) return false;
     return (byStore.get(entry.store) ?? 0) < free || !hasSeveral('stores');
   }
@@ -264,7 +265,7 @@ export class TaskSlots {
   #lackOfMemory(entry: Entry, { byStore }: Usage): Obstacle | undefined {
     const { memory, hasSeveral = () => true } = this.#options;
     if (memory === undefined) return undefined;
-    // The first task always starts.
+    // Cap the need at half of the memory, so that a task can always start when no other task is running.
     const needOf = ({ bytes }: Entry): number => Math.min(memory.needOf(bytes), memory.bytesMax / 2);
     const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
     const isKeptOut = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));

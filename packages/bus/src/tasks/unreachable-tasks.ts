@@ -14,15 +14,15 @@ const POLL_PAUSE_MS = 200;
 /**
  * The reason why queued tasks are never delivered:
  * - `forgotten`: the existing consumer will not deliver the tasks, but a new consumer would.
- * - `unreadable`: the queue counts tasks that it cannot read, or would store the next tasks in that state.
+ * - `unreadable`: the queue counts tasks that it cannot read, or the next tasks would be unreadable once they are stored.
  */
 export type Unreachable = 'forgotten' | 'unreadable';
 
 /**
  * Checks whether the queue contains, or will contain, tasks that their consumer never delivers. A standalone server that lost its newest
- * messages in a power failure reuses their sequences. The consumer keeps its own record, and treats the new tasks as already delivered.
- * nats-server 2.9, whose index may be newer than its messages, treats them as deleted. In both cases, their subjects would stay blocked
- * indefinitely.
+ * messages in a power failure reuses their sequences. The consumer remembers the old sequences, and treats the new tasks as already
+ * delivered. nats-server 2.9 treats the new tasks as deleted, because its index of deletions may be newer than its messages. In both cases,
+ * the undelivered tasks would block new tasks of the same kind and cluster indefinitely.
  * @throws any NATS error, because the state is unknown without an answer.
  */
 export async function findUnreachableTasks(
@@ -44,31 +44,35 @@ async function checkOnce(
   { durable, filter }: { durable: string; filter: string },
 ): Promise<Unreachable | undefined> {
   const jsm = await bus.jsm();
-  // Read the consumer first: everything it has delivered by then must be stored in the queue.
+  // Read the consumer before the queue, so that everything that the consumer has delivered must already be stored in the queue.
   const consumer = await jsm.consumers.info(TASKS_STREAM, durable);
   const { state } = await jsm.streams.info(TASKS_STREAM, { subjects_filter: filter });
   const stored = Object.values(state.subjects ?? {}).reduce((sum, messages) => sum + messages, 0);
   const oldest = stored === 0 ? undefined : await firstTaskFrom(bus, 1, filter);
   if (stored > 0 && oldest === undefined) return 'unreadable';
-  // Applies to an empty queue, too: the next tasks would get sequences that the consumer has already passed.
+  // This check also applies to an empty queue, because the next tasks would get sequences that the consumer has already passed.
   if (consumer.delivered.stream_seq > state.last_seq) return indexOutlivesTail(bus) ? 'unreadable' : 'forgotten';
   if (oldest === undefined) return undefined;
   if (oldest.seq <= consumer.ack_floor.stream_seq) return 'forgotten';
-  // Every task in a work queue is either pending or delivered, so any other task was forgotten. The consumer is read again, because each
-  // task counted in between was delivered before, has been delivered since, or is pending now.
+  // Every task in a work queue should be either pending or delivered, so any surplus task was forgotten by the consumer. Tasks come and go
+  // during this check, so the consumer is read a second time. Each task that the queue counted between the two reads was delivered before
+  // the first read, was delivered since, or is pending now.
   const later = await jsm.consumers.info(TASKS_STREAM, durable);
   const deliveredSince = later.delivered.consumer_seq - consumer.delivered.consumer_seq;
   return stored <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';
 }
 
-/** nats-server 2.9 trusts its index of deletions even when that is newer than its messages. */
+/**
+ * Returns whether the server is nats-server 2.9 or older. Such a server trusts its index of deletions even when the index is newer than its
+ * messages.
+ */
 function indexOutlivesTail(bus: Bus): boolean {
   return /^2\.\d\./.test(bus.nc.info?.version ?? '');
 }
 
 /**
- * Purges the queue, which frees the subjects of unreadable tasks, and puts the readable tasks back; those may then run twice. Tasks that
- * arrive in the meantime are kept.
+ * Purges the queue to remove the unreadable tasks, and then queues the readable tasks again. The readable tasks may therefore run twice.
+ * Tasks that arrive in the meantime are kept.
  */
 export async function freeUnreadableTasks(bus: Bus): Promise<void> {
   const jsm = await bus.jsm();
@@ -83,7 +87,7 @@ export async function freeUnreadableTasks(bus: Bus): Promise<void> {
   await jsm.streams.purge(TASKS_STREAM, { seq: last + 1 });
   for (const { subject, data } of readable) {
     await bus.js.publish(subject, data, { timeout: stretched(bus.requestTimeoutMs) }).catch((error: unknown) => {
-      // Another worker put it back first, or the next task of this subject has arrived.
+      // Ignore an occupied subject. Either another worker queued this task again first, or the next task for this subject has arrived.
       if (!isApiError(error, API_ERROR.storeFailed)) throw error;
     });
   }

@@ -7,7 +7,7 @@ import { integerSetting, quantitySetting } from './settings.ts';
 export const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/** A description that several settings share. Settings with the same description get a single line in docs/SETTINGS.md. */
 const SIGN_IN =
   'Credentials for NATS. Use one of these: a token file, a user name with a password file, a credentials file (`.creds`), or a file with an nkey seed.';
 const SIGN_IN_OPS = 'Credentials for the OPS account of NATS, in the same forms as for the main account.';

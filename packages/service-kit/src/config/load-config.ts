@@ -3,9 +3,15 @@ import type { z } from 'zod';
 
 const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
 
-/** Prefixes of environment variables that other code reads: the launcher, the reserved disk space, suggested commands, and test servers. */
+/**
+ * The names or prefixes of `ETCD_OPS_*` environment variables that are not service settings, and so must not be reported as unknown. Other
+ * code reads them, such as the launcher, the disk space check, the code that suggests commands, and the tests.
+ */
 const FOREIGN_PREFIXES = ['TOOLS_', 'SYSTEM_ROOT', 'DISK_RESERVE_BYTES', 'COMMAND_PREFIX', 'TEST_', 'BENCH_', 'DEMO_'];
-/** A service's own settings begin with its name, so that one environment file can serve the whole fleet without warnings. */
+/**
+ * The prefixes of the settings that belong to a single service. A service does not warn about variables with another service's prefix, so
+ * that all services of a fleet can share one environment file.
+ */
 const SERVICE_PREFIXES = [
   'SCHEDULER_',
   'WATCHER_',

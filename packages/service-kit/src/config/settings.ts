@@ -3,8 +3,8 @@ import { parseBytes } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
 
 /**
- * Building blocks for settings schemas. Environment variables are strings, so each block parses a string, or accepts a typed value from
- * code.
+ * Building blocks for settings schemas. Environment variables are strings, so each of these schemas parses a string. Each also accepts an
+ * already typed value when it is called from code.
  */
 
 export function integerSetting(options: { min: number; max: number; default: number }) {

@@ -3,7 +3,10 @@ import { isNode, type Document } from 'yaml';
 import { readYaml } from '../settings-files/read-yaml.ts';
 import { readSettingsText } from '../settings-files/settings-text.ts';
 
-/** A context with its certificates takes about 6 kB, and the file of an operator may have hundreds of them. */
+/**
+ * The maximum size of a kubeconfig. A context with its certificates takes about 6 kB, and an administrator's file may have hundreds of
+ * contexts.
+ */
 const FILE_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface KubeconfigOptions {
@@ -27,7 +30,7 @@ export async function openKubeconfig(path: string, { context, ...options }: Kube
   });
   if (text.trim() === '') throw invalidKubeconfig({ path }, { en: 'it is empty', zh: '文件是空的' });
   const { document, lines, faults } = readYaml(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
-  // kubectl reads the first document of several.
+  // Accept a file with several YAML documents. As in kubectl, only the first document is read.
   const fault = faults.find(({ code }) => code !== 'MULTIPLE_DOCS');
   if (fault !== undefined) {
     const { en, zh } = fault.problem;

@@ -79,7 +79,11 @@ export const CAPTURE_EVENTS = {
     'A compaction overtook the backlog; restarting capture',
     'etcd compacted revisions that the watch had not delivered yet. When capture restarts, it determines how many changes were lost.',
   ],
-  'watch-broken': ['warn', 'The watch broke; restarting capture', 'An etcd member failed, or the connection to the member was lost.'],
+  'watch-broken': [
+    'warn',
+    'The watch broke; restarting capture',
+    'An etcd member failed, or the connection to the member was lost.',
+  ],
   'watch-ended': ['warn', 'The watch ended; restarting capture', 'The etcd member closed the watch.'],
   'watch-spared': [
     'warn',

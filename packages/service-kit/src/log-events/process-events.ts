@@ -273,7 +273,11 @@ export const PROCESS_EVENTS = {
     'Could not use the renewed certificate of the console; the old one stays in use',
     'Correct the files that the error names before the old certificate expires.',
   ],
-  'console-waits': ['warn', 'The console waits for a restorer', 'The console serves its pages once a restorer service responds.'],
+  'console-waits': [
+    'warn',
+    'The console waits for a restorer',
+    'The console serves its pages once a restorer service responds.',
+  ],
   'file-applied': ['info', 'Configuration of the clusters reloaded'],
   'file-wrong': [
     'error',

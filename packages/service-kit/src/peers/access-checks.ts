@@ -23,13 +23,17 @@ interface Checked {
   unable: Instance['unable'][number] | undefined;
 }
 
-/** A check costs a login at etcd and a request to the store, so a large fleet checks each cluster less often. */
+/**
+ * The intervals between checks of a cluster. Each check costs a login at etcd and a request to the store, so a large fleet checks each
+ * cluster less often.
+ */
 const PERIOD_MS = { inDoubt: 15_000, usual: 120_000, perCluster: 1_000 };
 const RUNNING_MAX = 8;
 
 /**
- * Finds the clusters that this process cannot serve with the files on its machine. Only a check sets and clears that status. If a failed
- * task could set it, a cause that the checks cannot detect would move the cluster back and forth between instances.
+ * Finds the clusters that this process cannot serve with the files on its machine. Only these checks set and clear that status, and a
+ * failed task does not. Otherwise a task could set the status for a cause that the checks cannot detect. The next check would clear the
+ * status, and the cluster would move back and forth between instances.
  */
 export class AccessChecks {
   readonly #options: AccessChecksOptions;
@@ -45,7 +49,10 @@ export class AccessChecks {
     return [...this.#checked.values()].flatMap(({ unable }) => unable ?? []);
   }
 
-  /** The clusters that have passed a check since another instance became unable to serve them. An earlier check may predate the cause. */
+  /**
+   * The clusters that have passed a check since another instance became unable to serve them. An earlier check does not count, because the
+   * same problem may have reached this machine after that check.
+   */
   get able(): string[] {
     return [...this.#checked]
       .filter(([, one]) => one.wasWanted && one.hasPassed && !one.isLimited)
@@ -102,7 +109,7 @@ export class AccessChecks {
     const error = failed.map(({ reason }): unknown => reason).find(isLocalFailure);
     const hasPassed = failed.length === 0;
     const before = this.#checked.get(cluster)?.unable;
-    // An outage does not show whether the files are usable, so keep the previous status.
+    // If the check failed because of an outage, keep the previous status. An outage does not show whether this machine's files are usable.
     let unable = hasPassed ? undefined : before;
     if (error !== undefined) {
       unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };

@@ -37,8 +37,8 @@ export interface PeersOptions extends AccessChecksOptions {
 
 const RENEW_MS = 4_000;
 /**
- * The retry interval after NATS denies the record. It is long, because NATS logs each denial, and the permissions change only with an
- * upgrade.
+ * The retry interval after NATS denies the write of this instance's record. It is long, because NATS logs each denial, and the permissions
+ * change only with an upgrade.
  */
 const REFUSED_RENEW_MS = 600_000;
 const DEPART_MS = 1_000;
@@ -70,22 +70,25 @@ export class Peers {
     return this.#others.length === 0;
   }
 
-  /** Returns whether to accept no new work for a cluster, because this instance cannot do it and a peer might. */
+  /**
+   * Returns whether this instance should decline new work for a cluster. It should if it cannot serve the cluster and a peer might be able
+   * to.
+   */
   avoids(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some((other) => !isUnable(other, cluster));
   }
 
   /**
-   * Returns whether to stop running work for a cluster. This requires a peer that has passed its check, because an open connection may keep
-   * working after every instance has lost the certificate.
+   * Returns whether this instance should stop work that is already running for a cluster. It stops only if a peer has passed its access
+   * check. Every instance may have lost the certificate, and then this instance's open connection is the only one that still works.
    */
   givesUp(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some(({ able }) => able.includes(cluster));
   }
 
   /**
-   * Like `givesUp`, for work that belongs to no single cluster. It requires a peer that can serve every cluster, so that not all instances
-   * give up the work.
+   * Whether this instance should leave work that belongs to no single cluster to a peer. The peer must be able to serve every cluster.
+   * Otherwise all instances might give up the work.
    */
   get standsBack(): boolean {
     return this.#others.some(
@@ -114,7 +117,10 @@ export class Peers {
     return this.#checks.isUnable(task.cluster) && untried.some((other) => !isUnable(other, task.cluster));
   }
 
-  /** Records that a task failed, and returns whether a peer has not tried it yet. This also covers causes that no check detects. */
+  /**
+   * Records that a task failed because of this machine's files, and returns whether there is a peer that has not tried the task yet. This
+   * also works for causes that no access check detects.
+   */
   async handsOver(task: Task, error: unknown): Promise<boolean> {
     if (!isLocalFailure(error) || this.#isRefused) return false;
     const { clock, logger } = this.#options;
@@ -139,7 +145,7 @@ export class Peers {
       void this.#checks.runDue(specs(), wanted, hasOtherMachine);
     };
     const everyMs = (): number => (this.#isRefused ? REFUSED_RENEW_MS : RENEW_MS);
-    // An unresponsive NATS must not delay the shutdown, and the record expires anyway.
+    // Do not wait for NATS after an abort. An unresponsive NATS must not delay the shutdown, and this instance's record expires anyway.
     await Promise.race([repeatEvery(step, { everyMs, atOnce: true, signal, clock }), whenAborted(signal)]);
     if (!this.#isRefused) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
   }
@@ -154,7 +160,8 @@ export class Peers {
   }
 
   /**
-   * Writes this instance's record and reads the records of its peers. Returns false if NATS fails, which the service reports separately.
+   * Writes this instance's record and reads the records of its peers. Returns false if NATS fails. The service reports NATS failures
+   * separately.
    */
   async #exchange(): Promise<boolean> {
     const { records, service, machine, clock } = this.#options;

@@ -27,7 +27,7 @@ export class RecipientsFiles {
     const path = encryption.recipientsFile;
     if (path === undefined) return;
     const { texts } = await readRecipients({ recipientsFile: path }).catch(async () => {
-      // The file may be empty if the spec itself has keys.
+      // The recipients file may be empty if the spec itself lists recipients.
       await readRecipients(encryption);
       return { texts: [] as readonly string[] };
     });

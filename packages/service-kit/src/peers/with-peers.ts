@@ -10,10 +10,13 @@ export interface LocalNeeds {
   service: string;
   /** The etcd user that the service uses. */
   etcd?: 'auth' | 'maintenanceAuth';
-  /** `first` is the primary store, and `all` includes the copy destinations. */
+  /** The stores that the service uses. `first` means only the primary store, and `all` includes the copy destinations. */
   stores?: 'first' | 'all';
   encrypts?: true;
-  /** An additional check. It throws a local failure if something is missing, and returns false if that is intentional. */
+  /**
+   * An additional check. It throws if something that the service needs is missing on this machine, and returns false if it is missing on
+   * purpose.
+   */
   check?: (spec: ClusterSpec) => Promise<unknown>;
 }
 

@@ -5,7 +5,10 @@ import { monotonicMs, tryParseJson } from '@etcd-ops/core';
 const SILENT_MS = 15_000;
 const TASKS_MAX = 1_000;
 
-/** Latest progress per task. Progress messages are not persisted, so the restorer and the gateway answer status requests from here. */
+/**
+ * Remembers the latest progress of each task. NATS does not persist progress messages, so the restorer and the gateway use this cache to
+ * answer status requests.
+ */
 export class ProgressMemory implements Disposable {
   readonly #last = new Map<string, { progress: Progress; atMs: number }>();
   readonly #stop: () => void;

@@ -29,7 +29,8 @@ interface TimeOfDay {
 
 /**
  * Creates a schedule from a cron expression in the given time zone. The expression has five fields, or six with seconds first. node-cron
- * parses it and decides which times match. Its timers are not used, because they identify a tick by the time at which they fired.
+ * parses it and decides which times match. node-cron's timers are not used, because they identify a scheduled run (a tick) by the time at
+ * which the timer fired, instead of the scheduled time.
  * - If both the day of the month and the day of the week are restricted, either may match, as in crond. (node-cron requires both.)
  * - A local time that daylight saving time skips has no tick, and a repeated local time has two.
  * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.
@@ -55,7 +56,7 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
     ) {
       const candidates = candidatesIn(quarter, wallClock, times);
       if (candidates.length === 0) continue;
-      // Checked once per day, because most days of a sparse schedule do not match.
+      // Check the date only once per day, because most days of a sparse schedule do not match.
       const dayStartMs = wallClock.dayStart(quarter);
       if (day?.startMs !== dayStartMs) day = { startMs: dayStartMs, open: matches(candidates[0]!) };
       if (!day.open) continue;
@@ -103,18 +104,22 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
   }
 }
 
-/** `7/20` means `7-59/20` in Go tools (github.com/robfig/cron, doc.go, "Slash"); node-cron knows only the range. */
+/**
+ * Rewrites a step such as `7/20` as the range `7-59/20`. Go tools accept the short form (github.com/robfig/cron, doc.go, "Slash"), but
+ * node-cron accepts only the range.
+ */
 function withRanges(expression: string): string {
   const fields = expression.trim().split(/\s+/);
   const maxima = FIELD_MAXIMA.slice(-fields.length);
-  // Leave a start value that is too large unchanged, so that it is rejected. As a range, node-cron would let it wrap around.
+  // Do not rewrite a start value that is too large, so that node-cron rejects it. If it were rewritten as a range, node-cron would let the
+  // range wrap around.
   const rangeOf = (first: string, last = 0): string => (Number(first) > last ? first : `${first}-${last}`);
   return fields
     .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))
     .join(' ');
 }
 
-/** Separate expressions for "day of month" and "day of week" when both are restricted. */
+/** If both "day of month" and "day of week" are restricted, returns a separate expression for each of the two fields. */
 function variants(expression: string): string[] {
   const fields = expression.trim().split(/\s+/);
   const dayOfMonth = fields.length - 3;

@@ -21,8 +21,8 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 
 /**
- * A cache of parsed schedules. They are stateless, and most clusters of a fleet use the same few, so this saves 8 MB for a thousand
- * clusters.
+ * A cache of parsed schedules. Schedules are stateless, and most clusters of a fleet use the same few schedules, so the cache saves 8 MB
+ * for a thousand clusters.
  */
 const known = new Map<string, Schedule>();
 const KNOWN_MAX = 1_000;
@@ -68,8 +68,8 @@ interface Scheduled extends Pick<ClusterSpec, 'timezone'> {
 }
 
 /**
- * Returns the errors in a cluster's schedules, with the path of each setting. Without this check, a mistake would appear only at the first
- * tick.
+ * Returns the errors in a cluster's schedules, with the path of each setting. Without this check, a mistake would appear only when the
+ * schedule is first due.
  */
 export function scheduleProblems({
   snapshots,

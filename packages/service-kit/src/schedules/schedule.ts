@@ -6,7 +6,10 @@ export interface Schedule {
   last(atMs: number): number | undefined;
 }
 
-/** A tick at each whole multiple of the period since the epoch. A function may change the period from tick to tick. */
+/**
+ * Returns a schedule with a tick at each whole multiple of the period since the epoch. If `period` is a function, the period may change
+ * from tick to tick.
+ */
 export function periodSchedule(period: number | (() => number)): Schedule {
   const periodMs = (): number => {
     const ms = typeof period === 'number' ? period : period();

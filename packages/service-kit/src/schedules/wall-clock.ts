@@ -2,12 +2,12 @@ const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
-/** The cache holds about eleven years. */
+/** The maximum number of days in the cache, which is about eleven years. */
 const DAYS_CACHED_MAX = 4_000;
 
 /**
- * Computes the local time in a time zone. Intl is a thousand times slower than an addition, so it is called once per day, and once per hour
- * only on days when the offset changes.
+ * Computes the local time in a time zone. Calling Intl is a thousand times slower than adding a known UTC offset. So the offset is looked
+ * up once per day, or once per hour on days when the offset changes.
  */
 export class WallClock {
   readonly #format: Intl.DateTimeFormat | undefined;

@@ -67,8 +67,8 @@ export async function readSecret(
 
 /**
  * Turns references to Kubernetes Secrets into files, as a kubelet does for a volume. A Secret is read when this process first uses it, and
- * is then polled. The etcd and store clients detect changed files. Polling is needed because the service may read only these specific
- * Secrets, and so cannot watch them with one request. While the API server is unreachable, the files are kept.
+ * is then polled. The etcd and store clients detect changed files. Polling is needed because the service has permission to read only
+ * specific Secrets, and so cannot watch them all with one request. While the API server is unreachable, the files are kept.
  */
 export class SecretFiles implements AsyncDisposable {
   readonly #options: SecretFilesOptions;
@@ -86,7 +86,7 @@ export class SecretFiles implements AsyncDisposable {
   }
 
   /**
-   * Returns the local path for a reference, and any other path as it is.
+   * Returns the local path for a reference to a Secret. Any other path is returned unchanged.
    * @throws EtcdOpsError SECRET_UNREADABLE, STORE_CREDENTIALS, CONFIG_INVALID
    */
   async resolve(

@@ -1,8 +1,8 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 
 /**
- * A reference to a Kubernetes Secret. With `key`, it stands for one value as a file. Without `key`, it stands for a store's credentials
- * directory.
+ * A reference to a Kubernetes Secret. With `key`, the reference resolves to a file with that one value. Without `key`, it resolves to a
+ * store's credentials directory.
  */
 export interface SecretReference {
   namespace: string;
@@ -12,7 +12,10 @@ export interface SecretReference {
   provider?: string | undefined;
 }
 
-/** Matches only names and keys that Kubernetes allows, so that none can escape its directory or change the path of a request. */
+/**
+ * Matches only names and keys that Kubernetes allows, so that a reference cannot lead outside the Secret's directory, or change the path of
+ * a request to the API server.
+ */
 const REFERENCE = /^secret:\/\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)(?:\/(\.?[-\w][-.\w]*))?$/;
 
 /** Returns the reference that a cluster spec contains in place of a path, such as `secret://shop/etcd-client/tls.crt`. */

@@ -4,7 +4,9 @@ import { EtcdOpsError } from '@etcd-ops/core';
 export type SecretValues = ReadonlyMap<string, Buffer>;
 
 interface StoreKeys {
-  /** The files of the credentials directory, each with the alternative keys under which a Secret may contain it. */
+  /**
+   * The files of the credentials directory. Each file name maps to the alternative keys under which a Secret may contain that file's value.
+   */
   files: Readonly<Record<string, readonly string[]>>;
   /** At least one of these files is required, because without credentials a store adapter may fall back to the pod's own identity. */
   signsWith: readonly string[];
@@ -35,7 +37,7 @@ const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   OSS: {
     files: {
       accessKeyID: ['ALIBABA_CLOUD_ACCESS_KEY_ID'],
-      // The chart writes the second name for every provider.
+      // `secretAccessKey` is accepted too, because the Helm chart uses that key for every provider.
       accessKeySecret: ['ALIBABA_CLOUD_ACCESS_KEY_SECRET', 'secretAccessKey'],
       securityToken: [],
       region: [],
@@ -86,7 +88,7 @@ function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {
-      en: "Put an access key for the store into the Secret. A Secret cannot supply a token or a cloud role; those work only as the identity of the pods themselves.",
+      en: 'Put an access key for the store into the Secret. A Secret cannot supply a token or a cloud role; those work only as the identity of the pods themselves.',
       zh: '请把存储的访问凭证放入该 Secret。token 和角色只能作为 Pod 自身的身份使用。',
     },
   });

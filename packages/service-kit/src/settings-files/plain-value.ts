@@ -16,8 +16,8 @@ export class NoPlainValue extends Error {
 }
 
 /**
- * This limit is far above what a file with 10,000 clusters needs. The library's own limit is unsuitable, because it allows only 100 uses of
- * an anchor.
+ * The maximum number of values after aliases are expanded. It is far above what a file with 10,000 clusters needs. The YAML library's own
+ * limit is unsuitable, because it allows only 100 uses of an anchor.
  */
 const VALUES_MAX = 5_000_000;
 

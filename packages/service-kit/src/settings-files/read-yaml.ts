@@ -27,7 +27,10 @@ export interface ReadYaml {
   faults: YamlFault[];
 }
 
-/** Settings are less than ten levels deep. The library builds a document recursively, so far more would overflow the stack. */
+/**
+ * The maximum nesting depth. Real settings are less than ten levels deep. The YAML library builds a document recursively, so a far deeper
+ * document would overflow the stack.
+ */
 const DEPTH_MAX = 100;
 
 /**

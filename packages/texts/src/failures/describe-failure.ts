@@ -37,8 +37,8 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
 }
 
 /**
- * Describes an error in both languages. The English texts come from the error itself. The Chinese texts are built from its code and facts,
- * unless the error has its own.
+ * Describes an error in both languages. The English texts come from the error itself. The Chinese texts are built from the error's code and
+ * `facts`, unless the error has its own Chinese texts.
  */
 export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];

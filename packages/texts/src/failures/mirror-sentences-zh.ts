@@ -4,8 +4,8 @@ import type { FailureSentences } from './sentence.ts';
 const END_BEFORE = '若要阻止该变更写入目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
 
 /**
- * Chinese descriptions of the failures of `etcd-ops mirror` that have a general error code, keyed by their fact `ofMirror`. The remedy of
- * the general code is about backups, and would mislead.
+ * Chinese descriptions of failures of `etcd-ops mirror`, keyed by the value `ofMirror` in the error's `facts`. These failures use general
+ * error codes, whose usual remedies are about backups and would be misleading for a mirror.
  */
 export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   unknown: {

@@ -9,7 +9,8 @@ const ADDRESS = new RegExp(`^${HOST}(?::(\\d{1,5}))?$`, 'u');
 
 /** Parses the endpoints of one etcd cluster: `host:port` or `http(s)://host:port`, with any usual separator. */
 export function parseEndpoints(text: string): string[] {
-  // An environment variable may hold a JSON or YAML list. An IPv6 address also has brackets, but no quotes inside them.
+  // Remove the brackets of a JSON or YAML list, which an environment variable may hold. Such a list has quotes inside its brackets, unlike
+  // an IPv6 address.
   const inner = /^\[\s*(["'].*["'])\s*\]$/s.exec(text)?.[1] ?? text;
   const found = inner.split(BETWEEN).filter((part) => part !== '');
   if (found.length === 0) {

@@ -32,7 +32,10 @@ const CLOUD_HOSTS: readonly (readonly [RegExp, RemoteProviderName])[] = [
   [/\.googleapis\.com\b/i, 'GCS'],
 ];
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
-/** Schemes of unsupported stores. Only these are refused, so that a folder may still be called `a:b`. */
+/**
+ * Matches the URL schemes of unsupported stores. Only these known schemes are refused, so that a folder may still have a name such as
+ * `a:b`.
+ */
 const OTHERS =
   /^(?:abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
 /** A scheme whose colon was left out or mistyped: `s3//b`, `s3;//b`. */
@@ -41,7 +44,10 @@ const MISTYPED_SCHEME = /^([a-z][a-z0-9]*)(?: *; *| +: *|: +)?\/\//i;
 const SECRET = /(?:[?&](?:sig|signature|x-amz-signature)|(?:^|;)(?:AccountKey|SharedAccessSignature))=/i;
 /** A folder on another host, as scp and rsync write it. */
 const OTHER_HOST = /^(?:[\w.-]+@[\w.-]+|[\w-]+(?:\.[\w-]+)+):[/~]|^\\\\\w/;
-/** Matches shorter remote paths, such as `nas:/export`. They are accepted, because earlier versions created backups in such folders. */
+/**
+ * Matches shorter remote paths, such as `nas:/export`. Such a path is still accepted as a local folder, because earlier versions created
+ * backups in folders with such names.
+ */
 const MAYBE_OTHER_HOST =
   /^(?:[\w-]{2,}:[/~]|[\w.-]+@[\w.-]+:|[a-z][\w-]*(?:\.[\w-]+)+:|\d+(?:\.\d+){3}:|\[[\da-f:]+\]:)/i;
 

@@ -1,6 +1,6 @@
 /**
- * The defaults that a field of a cluster's spec shares with its flag. They are separate from the schema, so that the help does not have to
- * load the schema. Durations are written as the help shows them.
+ * The default values that are shared by the fields of a cluster's spec and the corresponding command-line flags. They are separate from the
+ * schema, so that the help does not have to load the schema. Durations are written as the help shows them.
  */
 export const SPEC_DEFAULTS = {
   'snapshots.schedule': '*/20 * * * *',

@@ -11,8 +11,8 @@ const CLOUD_HOSTS: readonly (readonly [RegExp, string])[] = [
 const STORE_DOMAINS =
   /\.(?:amazonaws\.com|aliyuncs\.com|core\.windows\.net|r2\.cloudflarestorage\.com|digitaloceanspaces\.com|backblazeb2\.com|wasabisys\.com|myqcloud\.com|myhuaweicloud\.com|linodeobjects\.com|bcebos\.com|volces\.com)$/;
 /**
- * Matches a private server: a host with a port, or a name such as `minio.example.com` followed by a path. etcd's port is excluded, because
- * a script may name its folders after endpoints.
+ * Matches a private server: a host with a port, or a name such as `minio.example.com` followed by a path. An address with etcd's port does
+ * not match, because a script may name its backup folders after etcd endpoints.
  */
 const OWN_SERVER =
   /^(?:(?:[\w-]+(?:\.[\w-]+)+|localhost|\[[\da-f:]+\]):(?!2379)\d{2,5}(?:\/|$)|(?:s3|minio|oss|rgw)[\w-]*(?:\.[\w-]+){2,}\/.)/i;
@@ -23,7 +23,10 @@ const RESOURCE_NAMES: readonly (readonly [RegExp, string])[] = [
 ];
 const AZURE_HOST = /^([a-z0-9]{3,24})\.blob\.core\.(windows\.net|chinacloudapi\.cn|usgovcloudapi\.net)$/;
 
-/** Extracts the account from the host name of an Azure storage account. It also returns the endpoint, unless that is the global cloud. */
+/**
+ * Extracts the account from the host name of an Azure storage account. It also returns the endpoint, unless the account is in the global
+ * Azure cloud.
+ */
 export function azureAccount(host: string): { account: string; endpoint?: string } | undefined {
   const [name, account, domain] = AZURE_HOST.exec(host.toLowerCase()) ?? [];
   if (account === undefined) return undefined;

@@ -35,7 +35,10 @@ export function parseDuration(text: string): number {
   return span.ms + (Math.floor(span.months / 12) * 365 + (span.months % 12) * 30) * DAY_MS;
 }
 
-/** Normalises a duration. Only durations accept 日 and 时 as units, because in a time they belong to the date or the time of day. */
+/**
+ * Normalises a duration. Only durations accept 日 and 时 as units, because in a point in time these characters mean the day of the month and
+ * the hour.
+ */
 function plainDuration(text: string): string {
   return plainWords(text)
     .replaceAll(/(?<=\d ?)日/g, '天')

@@ -50,7 +50,7 @@ export function describePolicy(settings: PolicySettings): string {
   });
 }
 
-/** Returns the settings that the policy uses, for programs. */
+/** Returns the settings that the policy actually uses, for machine-readable output. */
 export function describeSettings(settings: PolicySettings): Record<string, number> {
   const { maxBackups, keepLast, keepHourly, keepDaily, keepWeekly, keepMonthly, keepYearly, keepWithinMs } = settings;
   const counted = policyNameOf(settings) === 'LimitBased' ? { maxBackups } : {};

@@ -25,7 +25,7 @@ export const deletedRequestSchema = z.strictObject({
 });
 export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 
-/** Whether a deletion is still in progress, is complete, or is partly or fully undone (`back`) because its keys exist again. */
+/** The state of a deletion: still in progress, complete, or undone because some (`partly-back`) or all (`back`) of its keys exist again. */
 const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
 
 /**

@@ -10,7 +10,7 @@ const momentWordSchema = z.string().min(1).max(64);
 export const diffRequestSchema = z.strictObject({
   cluster: nameSchema,
   from: momentWordSchema,
-  /** Default `latest`. */
+  /** The later point in time. The default is `latest`. */
   to: momentWordSchema.exactOptional(),
   ...keysShape,
   timeline: timelineSchema.exactOptional(),

@@ -26,7 +26,8 @@ export const fleetRequestSchema = z.strictObject({
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
 
 /**
- * Reports that readers of the repository prevent garbage collection from deleting full snapshots. The deletion has been due since `since`.
+ * Reports that garbage collection cannot delete expired full snapshots, because other processes are reading the repository. `since` is the
+ * time at which the deletion became due.
  */
 export const blockedSchema = z.object({
   since: isoTimeSchema,
@@ -44,7 +45,7 @@ const finishedSchema = z.object({
   revision: revisionSchema.exactOptional(),
   /** For a full snapshot, this is the size of its database. */
   plainBytes: z.number().min(0).exactOptional(),
-  /** Set if a full snapshot is missing most keys of the previous full snapshot. */
+  /** Set if most keys of the previous full snapshot are missing from this full snapshot. */
   lostKeys: z.object({ before: z.number(), now: z.number() }).exactOptional(),
   /** Set if a verification had no key to decrypt the backups. */
   isUnreadable: z.literal(true).exactOptional(),
@@ -53,7 +54,7 @@ const finishedSchema = z.object({
   failure: failureSchema.exactOptional(),
 });
 
-/** The newest test restore, whose result is compared with hashes recorded from etcd. */
+/** The newest test restore. A test restore compares the restored data with hashes that were recorded from etcd. */
 const provenSchema = z.object({
   at: isoTimeSchema,
   /** `failed` means that a restore would not reproduce the cluster's data. `open` means that there is no hash to compare with yet. */
@@ -111,7 +112,10 @@ const lastStoredSchema = z.object({
   isRestored: z.boolean().exactOptional(),
 });
 
-/** What a restorer found when it last read the repository. Clients skip problems whose id they do not know. */
+/**
+ * What a restorer found when it last read the repository. If the result lists a problem whose id a client does not know, the client skips
+ * that problem.
+ */
 const repositoryReadingSchema = z.object({
   /** When the restorer began to read the repository. */
   at: isoTimeSchema,
@@ -173,7 +177,7 @@ export const clusterReportSchema = z.object({
     .exactOptional(),
   /** The stores that are local directories, although their settings look like a remote location. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),
-  /** The machines that cannot serve this cluster after a failover. Restorers up to version 0.8 do not send this field. */
+  /** The machines that could not take over the work for this cluster in a failover. Restorers up to version 0.8 do not send this field. */
   unableMachines: z.array(unableMachineSchema).exactOptional(),
   /** The mirrors that have reported their status in the last few days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
@@ -197,7 +201,7 @@ export const fleetAnswerSchema = z.object({
   /** Number of clusters on all pages. */
   total: z.number().int().min(0),
   clusters: z.array(clusterReportSchema),
-  /** As in `etcdops.status`, but up to half a minute old. */
+  /** Whether each service is running, as in `etcdops.status`. The values may be up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
   /**
    * The NATS nodes that are down or lagging. The field is absent if their state is unknown, and restorers up to version 0.7 do not send it.

@@ -31,13 +31,13 @@ export type GetRequest = z.infer<typeof getRequestSchema>;
 
 export const getAnswerSchema = z.object({
   read: z.literal('get'),
-  /** Only the first page with keys has this field. */
+  /** Describes the point in time that was read. Only the first page with keys has this field. */
   moment: momentFactsSchema.exactOptional(),
   kvs: z.array(
     z.object({
       key: keyTextSchema,
       modRevision: revisionSchema,
-      /** These are absent with `keysOnly`. */
+      /** This field and the following details of the key are absent if the request has `keysOnly`. */
       createRevision: revisionSchema.exactOptional(),
       version: revisionSchema.exactOptional(),
       /** The lease id in lower-case hex. It is absent if the key has no lease. */
@@ -46,7 +46,7 @@ export const getAnswerSchema = z.object({
       continues: continuesSchema,
     }),
   ),
-  /** It is set if the request has `countOnly`. */
+  /** The number of matching keys. It is set only if the request has `countOnly`. */
   count: z.number().int().min(0).exactOptional(),
   ...pageShape,
 });

@@ -37,13 +37,13 @@ export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 export const historyAnswerSchema = z.object({
   read: z.literal('history'),
   ...optionalWarningsShape,
-  /** Only the first page has this field. */
+  /** The timeline that was read. Only the first page has this field. */
   timeline: timelineSchema.exactOptional(),
   /** The same fields as in `etcd-ops history -o json`. */
   history: z.array(
     z.object({
       revision: revisionSchema,
-      /** It is set only for a revision from before a restore. */
+      /** The timeline of the revision. It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
       /** Replaces `time` if only an upper bound of the time is known. The revision may be much older. */

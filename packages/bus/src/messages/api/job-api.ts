@@ -13,8 +13,8 @@ export const jobRequestSchema = z.strictObject({
 export type JobRequest = z.infer<typeof jobRequestSchema>;
 
 /**
- * `etcdops.cancel`: cancels a job, and answers like `etcdops.job`. It accepts only an id, because the newest job of a cluster may belong to
- * another user.
+ * `etcdops.cancel`: cancels a job, and answers like `etcdops.job`. A job can be selected only by its id, and not by its cluster, because
+ * the newest job of a cluster may belong to another user.
  */
 export const cancelRequestSchema = z.strictObject({ id: nameSchema });
 

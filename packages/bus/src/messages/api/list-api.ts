@@ -27,8 +27,8 @@ export const listAnswerSchema = z.object({
       /** When the cluster was last seen in this state or an earlier one; absent when no time is known. */
       seenAt: isoTimeSchema.exactOptional(),
       /**
-       * Why the snapshot was taken. Snapshots with the cause `compact` or `import` are derived from other backups, so they cannot be used
-       * to verify those backups.
+       * Why the snapshot was taken. Snapshots with the cause `compact` or `import` were built from other backups instead of being taken
+       * from etcd, so they cannot be used to verify those backups.
        */
       cause: z.string().exactOptional(),
       etcdVersion: z.string().exactOptional(),

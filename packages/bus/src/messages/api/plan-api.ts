@@ -22,12 +22,15 @@ export const planAnswerSchema = z.object({
   cutFull: z.boolean(),
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),
-  /** The host whose directories were checked. The restore may run on another host of its pool. */
+  /** The host whose directories were checked. The restore itself may run on another host in the same pool of restorers. */
   host: z.string().exactOptional(),
   expectedDbBytes: z.number().int().min(0),
   /** The members of the restored cluster. The field is absent if the request has neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),
-  /** Mentions another restore of the cluster from the last hour, whose reply the client may have missed because of a timeout. */
+  /**
+   * A note about another restore of the cluster in the last hour. The client may have missed the reply to that restore because of a
+   * timeout.
+   */
   earlier: z.string().exactOptional(),
   ...restoreChosenShape,
   ...warningsShape,

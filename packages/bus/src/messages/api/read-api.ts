@@ -44,7 +44,7 @@ export const momentFactsSchema = z.object({
   cluster: nameSchema,
   timeline: timelineSchema,
   revision: revisionSchema,
-  /** Reads at this revision or any later revision are exact. */
+  /** The compaction revision of the state that was read. Reads at this revision or any later revision are exact. */
   compactRevision: revisionSchema,
   /** Time by which the revision had been reached. */
   reached: isoTimeSchema.exactOptional(),
@@ -62,7 +62,10 @@ export const comparedSideSchema = z.object({
 
 /** Fields of every page of an answer. */
 export const pageShape = {
-  /** The subject to which an empty request is sent for the next page. It is valid for a minute, and absent on the last page. */
+  /**
+   * The subject to which an empty request is sent for the next page. The subject is valid for a minute. The field is absent on the last
+   * page.
+   */
   next: z.string().max(512).exactOptional(),
   /** Set if the page is not ready, because the point in time is still being loaded. The client then requests `next`. */
   progress: z

@@ -12,8 +12,8 @@ export type Correction = z.infer<typeof correctionSchema>;
 
 /**
  * Describes why a request failed. The console and the operator show `message` and `remedy` to users who may have access to only some
- * clusters, so these fields must not name any other cluster than the requested one. Only `clusters` and `correction` may, because no
- * release shows them to those users.
+ * clusters, so these fields must not name any other cluster than the requested one. Only the fields `clusters` and `correction` may name
+ * other clusters, because no release shows these two fields to such users.
  */
 export const refusalSchema = z.object({
   code: z.string(),

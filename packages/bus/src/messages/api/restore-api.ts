@@ -47,7 +47,7 @@ const requestShape = {
   dataDirs: dataDirs.exactOptional(),
   initialCluster: initialCluster.exactOptional(),
   token: token.unwrap().exactOptional(),
-  /** The same as `token`, under the name of the flag. */
+  /** An alias of `token`, named after the flag `--initial-cluster-token`. */
   initialClusterToken: token.unwrap().exactOptional(),
   maxFetchers: typedNumber(maxFetchers.unwrap()).exactOptional(),
   bumpRevision: typedNumber(bumpRevision.unwrap()).exactOptional(),
@@ -55,7 +55,7 @@ const requestShape = {
   onlyPrefix: z
     .preprocess((given) => (typeof given === 'string' ? [given] : given), onlyPrefix.unwrap())
     .exactOptional(),
-  /** The same as `leaseUnknownTtlSeconds`, in the syntax of the flag. */
+  /** The same as `leaseUnknownTtlSeconds`, but written as a duration, like the value of `--lease-unknown-ttl`. */
   leaseUnknownTtl: typedDurationSchema.exactOptional(),
 };
 
@@ -83,9 +83,9 @@ export const restoreAnswerSchema = z.object({
   startBefore: isoTimeSchema.exactOptional(),
   /** The absolute time to which the request's `time` was resolved. */
   time: isoTimeSchema.exactOptional(),
-  /** As in `etcdops.job`. Only `done` means that the data has been restored. */
+  /** The state of the job, as in `etcdops.job`. Only `done` means that the data has been restored. */
   state: z.string().exactOptional(),
-  /** As in `etcdops.job`. */
+  /** The host of the worker, as in `etcdops.job`. */
   host: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
   error: refusalSchema.exactOptional(),
@@ -94,7 +94,10 @@ export const restoreAnswerSchema = z.object({
    * here.
    */
   warnings: z.array(z.string()).exactOptional(),
-  /** Mentions another restore of the cluster from the last hour, whose reply the client may have missed because of a timeout. */
+  /**
+   * A note about another restore of the cluster in the last hour. The client may have missed the reply to that restore because of a
+   * timeout.
+   */
   earlier: z.string().exactOptional(),
   /** The command that shows the job. */
   follow: z.string().exactOptional(),

@@ -11,8 +11,8 @@ export const settingsAnswerSchema = z.object({
   /** The directories under which the answering restorer may write restores. */
   restoreRoots: z.array(z.string()),
   /**
-   * The members for which a restorer pool of the same name is running, as when each member's host has a restorer. The field is absent
-   * unless there are several.
+   * The etcd members that have a running restorer pool with the member's name. This is the case when each member's host runs a restorer.
+   * The field is present only if there are several such members.
    */
   memberPools: z.array(nameSchema).max(64).exactOptional(),
   settings: z.array(

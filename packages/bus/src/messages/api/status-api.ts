@@ -73,7 +73,7 @@ export type Verdict = z.infer<typeof verdictSchema>;
 export const statusAnswerSchema = z.object({
   /** The overall verdict for all pages. Only the first page has it, and restorers up to version 0.8 do not send it. */
   verdict: verdictSchema.exactOptional(),
-  /** The short form has a line for each cluster, in place of `clusters`. */
+  /** One summary line for each cluster. It replaces `clusters` if the request has `short`. */
   lines: z.array(z.string()).exactOptional(),
   /** Suggests further requests to the user. */
   hint: z.string().exactOptional(),
@@ -119,13 +119,15 @@ export const statusAnswerSchema = z.object({
           }),
         )
         .exactOptional(),
-      /** The machines that cannot serve this cluster after a failover. Restorers up to version 0.8 do not send this field. */
+      /**
+       * The machines that could not take over the work for this cluster in a failover. Restorers up to version 0.8 do not send this field.
+       */
       unableMachines: z.array(unableMachineSchema).exactOptional(),
       /** The mirrors that have reported their status in the last few days. */
       mirrors: z.array(mirrorReportSchema).exactOptional(),
       deletions: standingAlarmsSchema.exactOptional(),
       schedules: schedulesSchema.exactOptional(),
-      /** Newest first. */
+      /** The unresolved failures, newest first. */
       failures: z.array(standingFailureSchema).exactOptional(),
     }),
   ),

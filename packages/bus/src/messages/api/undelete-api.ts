@@ -91,7 +91,8 @@ export const deletionsShape = {
 };
 
 /**
- * A special value for `write` that only protects the volumes that Kubernetes is about to delete. This is safe even if the plan has changed.
+ * A special value for `write`. It restores no keys, and only protects the volumes that Kubernetes is about to delete. Protecting volumes is
+ * safe even if the plan has changed.
  */
 export const ONLY_VOLUMES = '0'.repeat(64);
 
@@ -126,7 +127,7 @@ export const undeleteAnswerSchema = z.object({
   read: z.literal('undelete'),
   /** Only the first page has these fields. */
   moment: momentFactsSchema.exactOptional(),
-  /** Identifies the plan, for `write`. */
+  /** Identifies the plan. To apply the plan, the client sends this value as `write`. */
   plan: digestSchema.unwrap().exactOptional(),
   /** The valid values of `kubeTarget` for this cluster. */
   kubeTargets: z.array(z.string()).exactOptional(),

@@ -32,7 +32,7 @@ export const usageAnswerSchema = z.object({
   total: z.object({ ...countsShape, ...beforeShape }).exactOptional(),
   /** Number of all prefixes, including those beyond the limit. */
   prefixCount: sizeSchema.exactOptional(),
-  /** Largest first. */
+  /** The usage of each prefix, largest first. */
   prefixes: z.array(z.object({ prefix: keyTextSchema, ...countsShape, ...beforeShape })),
   /** The keys with the most revisions. */
   busiest: z.array(z.object({ key: keyTextSchema, revisions: sizeSchema, bytes: sizeSchema })),

@@ -20,7 +20,7 @@ export const VIEWS = [
 ] as const;
 export type ViewName = (typeof VIEWS)[number];
 
-/** `etcdops.view`: returns a part of the backups as a page of the console shows it. */
+/** `etcdops.view`: returns data from the backups in the form that a page of the console needs. */
 export const viewRequestSchema = z.strictObject({
   cluster: nameSchema,
   view: z.enum(VIEWS),

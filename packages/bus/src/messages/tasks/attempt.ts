@@ -12,7 +12,10 @@ export const attemptSchema = z.object({
   taskId: nameSchema,
   /** Number of attempts that failed, or whose worker disappeared. */
   attempts: z.number().int().min(0),
-  /** Deliveries that only waited, or that a stopping worker handed back. They do not count as attempts. */
+  /**
+   * The number of deliveries in which the task only waited, or which a stopping worker handed back to the queue. These deliveries do not
+   * count as attempts.
+   */
   released: z.number().int().min(0),
   failure: failureSchema.exactOptional(),
   /** When this kind of task first failed for the cluster after its last success. */

@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
 import { isoTimeSchema } from './task-base.ts';
 
-/** A dead letter: a task that failed permanently and was removed from the queue, so that the next task can use its subject. */
+/**
+ * A dead letter: a task that failed permanently and was removed from the queue, so that the next task of the same kind and cluster can be
+ * queued.
+ */
 export const deadLetterSchema = z.object({
   version: z.literal(1),
   /** The original task. If the task cannot be decoded, this is its first bytes as text. */

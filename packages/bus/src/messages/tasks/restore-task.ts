@@ -22,14 +22,20 @@ export const restoreTaskSchema = z.object({
   kind: z.literal('restore'),
   requestId: nameSchema,
   to: restoreTargetSchema,
-  /** A worker that becomes available after this time does not start the task, because it has expired for the client. */
+  /**
+   * The deadline for starting the task. A worker that becomes available later does not start the task, because the client already treats
+   * the restore as failed.
+   */
   startBefore: isoTimeSchema.exactOptional(),
   /**
    * Set if the request was already answered with this error. The worker then only records the failure, so that the job's state matches the
    * reply.
    */
   refusal: failureSchema.exactOptional(),
-  /** Set if the request named no directory. A worker that does not have this restore root uses its own first root instead. */
+  /**
+   * The restore root (a directory in which restores may be written) that was chosen because the request named no directory. A worker that
+   * does not have this root uses its own first root instead.
+   */
   defaultRoot: pathSchema.exactOptional(),
   ...restoreOptionsShape,
 });

@@ -35,8 +35,8 @@ const mergeTaskSchema = z.object({
   kind: z.literal('merge'),
   cause: z.enum(['schedule', 'request']),
   /**
-   * Merges the newest full snapshot and its deltas into an interim full snapshot instead. A restorer of version 0.2 ignores this field, and
-   * reports no `base`.
+   * If set, the task merges the newest full snapshot and its deltas into an interim full snapshot, instead of merging small deltas. A
+   * restorer of version 0.2 ignores this field, and reports no `base`.
    */
   interim: z.literal(true).exactOptional(),
 });

@@ -150,7 +150,10 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
 function explainReplicas(replicas: number): LocalizedText {
   const spare = Math.floor((replicas - 1) / 2);
   return spare === 0
-    ? { en: 'After this change, the loss of ONE NATS node can stop the backups.', zh: '此后只要一个 NATS 节点故障，备份就可能停止。' }
+    ? {
+        en: 'After this change, the loss of ONE NATS node can stop the backups.',
+        zh: '此后只要一个 NATS 节点故障，备份就可能停止。',
+      }
     : {
         en: `Once the replicas are in sync, backups continue after the loss of ${spare} of the ${replicas} NATS nodes.`,
         zh: `副本同步完成后，${replicas} 个节点中有 ${spare} 个故障，备份仍可继续。`,

@@ -10,10 +10,11 @@ export interface CalendarDate {
 }
 
 export interface Weekday {
-  /** 0 is Sunday. */
+  /** The day of the week, where 0 is Sunday. */
   index: number;
   /**
-   * Which weekday is meant. `last` is the latest one before today. For `week-before` and `this-week`, weeks begin on Monday, as in China.
+   * Which occurrence of the weekday is meant. `last` is the most recent occurrence before today. For `week-before` and `this-week`, weeks
+   * begin on Monday, as in China.
    */
   which: 'any' | 'last' | 'week-before' | 'this-week';
 }
@@ -62,7 +63,10 @@ export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
   });
 }
 
-/** Consumes a date with the name of its month. `date` prints the year last, after the clock and the zone. */
+/**
+ * Consumes a date that contains the name of its month. The year may be at the end, because the Unix command `date` prints it after the time
+ * of day and the zone.
+ */
 export function takeNamedDate(phrase: Phrase): CalendarDate | undefined {
   const [month, day] = phrase.take(MONTH_DAY) ?? phrase.take(DAY_MONTH)?.toReversed() ?? [];
   if (month === undefined) return undefined;
@@ -95,7 +99,8 @@ export function daysOfWeekday({ index, which }: Weekday, todayMs: number): numbe
 }
 
 /**
- * Returns the days that a date can mean, as midnights of UTC, earliest first: without a year, those of the years around today.
+ * Returns the days that a date can mean, as midnights of UTC, earliest first. A date without a year can mean that day in any of the years
+ * around today.
  * @throws TimeError when there is no such day.
  */
 export function daysOfDate({ year, month, day }: CalendarDate, todayMs: number): number[] {

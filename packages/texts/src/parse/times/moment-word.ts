@@ -56,7 +56,8 @@ function isName(word: string): boolean {
 }
 
 /**
- * Parses the name of a new pin. It rejects a name that would also parse as a point in time, so a pin never changes what a command does.
+ * Parses the name of a new pin. It rejects a name that would also parse as a point in time, so that creating a pin never changes the
+ * meaning of an existing command line.
  * @throws ValueError
  */
 export function parsePinName(typed: string): string {

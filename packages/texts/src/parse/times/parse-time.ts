@@ -121,7 +121,10 @@ function expanded(text: string): string {
     .replace(/([昨今])[早晨]上?/, '$1天 早上');
 }
 
-/** Picks from days in ascending order: the last day up to the limit for the past, or the first day after the limit for the future. */
+/**
+ * Picks one day from a list in ascending order. For the direction `past`, it picks the last day up to `limitMs`. For `future`, it picks the
+ * first day after `limitMs`.
+ */
 function nearest(days: readonly number[], limitMs: number, direction: TimeContext['direction']): number {
   if (direction === 'future') return days.find((dayMs) => dayMs > limitMs) ?? days.at(-1)!;
   return days.findLast((dayMs) => dayMs <= limitMs) ?? days[0]!;

@@ -20,7 +20,10 @@ const TRADITIONAL: Readonly<Record<string, string>> = {
 
 export const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const;
 
-/** Normalises a typed time before it is parsed: lower case, ordinary width, digits for numerals, and English names for Chinese weekdays. */
+/**
+ * Normalises a typed time before it is parsed. It converts the text to lower case, full-width characters to ASCII, number words to digits,
+ * and Chinese weekdays to their English names.
+ */
 export function plainWords(typed: string): string {
   return typed
     .normalize('NFKC')
@@ -40,14 +43,14 @@ function chineseWeekday(day: string): string {
   return WEEKDAYS[Math.max(0, CHINESE_WEEKDAYS.indexOf(day))]!;
 }
 
-/** `二十五` is 25, and `二零二六` is 2026. */
+/** Converts a Chinese numeral to digits. For example, `二十五` becomes 25, and `二零二六` becomes 2026. */
 function chineseNumber(numeral: string): string {
   const digits = numeral.replaceAll(/[^十]/g, (digit) => String(CHINESE_DIGITS.indexOf(digit)));
   const [, tens, ones] = /^(\d?)十(\d?)$/.exec(digits) ?? [];
   return tens === undefined ? digits : `${tens === '' ? 1 : tens}${ones === '' ? 0 : ones}`;
 }
 
-/** `forty-five` is 45. */
+/** Converts an English compound number to digits. For example, `forty-five` becomes 45. */
 function compoundNumber(words: string, tens: string, ones: string): string {
   const digit = ENGLISH_NUMBERS.slice(0, 9).indexOf(ones) + 1;
   return Object.hasOwn(ENGLISH_TENS, tens) && digit > 0 ? String(ENGLISH_TENS[tens]! + digit) : words;

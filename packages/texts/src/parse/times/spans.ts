@@ -18,7 +18,10 @@ const UNITS: readonly (readonly [RegExp, Span])[] = [
   [/^(?:mo|months?|个月)$/, { ms: 0, months: 1 }],
   [/^(?:y|yrs?|years?|年)$/, { ms: 0, months: 12 }],
 ];
-/** Without the lookbehind, a long number would be scanned again from each of its digits. */
+/**
+ * Matches a number and its unit. The lookbehind keeps the search fast: without it, a long number would be scanned again from each of its
+ * digits.
+ */
 const PART = /(?<!\d)(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
 /** Matches an ISO 8601 duration without months. In that format, M means minutes only after the T. */
 const ISO_DURATION = /^-?p(?=\d|t\d)(\d+w)?(\d+d)?(?:t(\d+h)?(\d+m)?(\d+s)?)?$/i;
@@ -60,7 +63,7 @@ export function parseSpan(written: string): Span | undefined {
   const sum = { ms: 0, months: 0 };
   for (const [, count, word] of parts) {
     const unit = UNITS.find(([pattern]) => pattern.test(word!))?.[1];
-    // A year in four digits is part of a date.
+    // Reject a four-digit number of years or months, because such a number is the year of a date.
     if (unit === undefined || (unit.months > 0 && count!.length >= 4)) return undefined;
     sum.ms += Number(count) * unit.ms;
     sum.months += Number(count) * unit.months;

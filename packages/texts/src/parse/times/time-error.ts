@@ -3,7 +3,10 @@ import type { LocalizedText } from '../../language.ts';
 
 /** The error for a text that is not a valid, unambiguous time. Its message says what to write instead. */
 export class TimeError extends ValueError {
-  /** Whether the text looks like a time. If not, a caller that also accepts other words should explain those instead. */
+  /**
+   * Whether the text looks like a time. If not, a caller that also accepts other values, such as pin names, should describe those values
+   * instead of the time formats.
+   */
   readonly isTimeLike: boolean;
 
   constructor(explanation: LocalizedText, { isTimeLike = true }: { isTimeLike?: boolean } = {}) {

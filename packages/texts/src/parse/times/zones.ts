@@ -64,7 +64,10 @@ const AMBIGUOUS: Readonly<Record<string, readonly string[]>> = {
   sst: ['Pacific/Pago_Pago', 'Asia/Singapore'],
   gst: ['Asia/Dubai', 'Atlantic/South_Georgia'],
 };
-/** The zones in which `date` prints a North American abbreviation with a different meaning. The user's own zone comes first. */
+/**
+ * Abbreviations that usually mean a North American zone, but that the Unix command `date` also prints for another zone. That other zone
+ * comes first in each list, and the abbreviation is ambiguous only in that zone.
+ */
 const AMBIGUOUS_LOCALLY: Readonly<Record<string, readonly string[]>> = {
   pst: ['Asia/Manila', 'America/Los_Angeles'],
   cdt: ['America/Havana', 'America/Chicago'],
@@ -81,7 +84,7 @@ const ABBREVIATION = new RegExp(
 const OFFSET = /\(?(?:utc|gmt)? ?([+-])(\d\d?)(?::?(\d\d))?(?![\d:])\)?/;
 const OFFSET_HOURS_MAX = 14;
 
-/** The zone of this host or browser. It needs `Intl`, whose first use is slow, only for its name. */
+/** The time zone of this host or browser. It calls `Intl` only when its name is requested, because the first use of `Intl` is slow. */
 export const LOCAL_ZONE: Zone = {
   name: () => new Intl.DateTimeFormat().resolvedOptions().timeZone,
   offsetMs: (atMs) => -new Date(atMs).getTimezoneOffset() * MINUTE_MS,
