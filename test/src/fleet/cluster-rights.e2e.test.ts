@@ -49,7 +49,7 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
   const planned = await runCli([...rebuild, ...ops, '--dry-run']);
   expect(planned.exitCode, planned.stderr).toBe(0);
   expect(planned.stdout).toContain(
-    'it is configured to back up to Local /moved/away, not to the store in which its configuration was found',
+    'the cluster is configured to back up to Local /moved/away, not to the store in which its configuration was found',
   );
   const rebuilt = await runCli([...rebuild, ...ops, '--this-store', '--yes']);
   expect(rebuilt.exitCode, rebuilt.stderr).toBe(0);
