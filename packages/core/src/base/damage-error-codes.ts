@@ -23,12 +23,12 @@ export const DAMAGE_ERROR_CODES = {
   DELTA_DAMAGED: {
     exit: 4,
     cause: 'A delta has an invalid format or fails a checksum.',
-    remedy: 'Restore to a revision before that delta, or take a new full snapshot to begin a new backup chain.',
+    remedy: 'Restore to a revision before the damaged delta, or take a new full snapshot to begin a new backup chain.',
     retriable: false,
   },
   MANIFEST_DAMAGED: {
     exit: 4,
-    cause: 'A manifest has changed since it was written.',
+    cause: 'The manifest (metadata file) of a full snapshot is damaged: it has changed since it was written.',
     remedy: 'Use another full snapshot; `list` shows the available snapshots.',
     retriable: false,
   },

@@ -28,14 +28,14 @@ export const ERROR_CODES = {
 
   REVISION_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'No backup chain covers that revision.',
+    cause: 'No backup chain covers the requested revision.',
     remedy: (say) =>
       `\`list\` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: select that timeline with ${say.option('timeline')}.`,
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'The backups have no restorable state for that point in time.',
+    cause: 'The backups have no restorable state for the requested point in time.',
     remedy: '`list` shows the restorable times.',
     retriable: false,
   },
@@ -44,14 +44,14 @@ export const ERROR_CODES = {
     cause:
       'Newer backups exist but cannot be restored, because objects before them in the chain are missing or damaged.',
     remedy: (say) =>
-      `Recover those objects, or accept an older state with ${say.option('revision')} or ${say.option('allow-older')}.`,
+      `Recover the missing or damaged objects, or accept an older state with ${say.option('revision')} or ${say.option('allow-older')}.`,
     retriable: false,
   },
   LOSS_OPEN: {
     exit: 5,
-    cause: 'etcd restarted without its data and was then backed up, so the newest backup does not contain that data.',
+    cause: 'etcd restarted without its data and was then backed up, so the newest backup does not contain the lost data.',
     remedy: (say) =>
-      `Choose the state before or after the loss with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
+      `Choose the state before or after the data loss with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
     retriable: false,
   },
   NO_BACKUP: {
@@ -62,7 +62,7 @@ export const ERROR_CODES = {
   },
   HOST_FILES_MISSING: {
     exit: 6,
-    cause: "No full snapshot before this point in time has that host's files stored with it.",
+    cause: 'No files of the selected host were backed up before this point in time. Host files are stored with full snapshots.',
     remedy: (say) =>
       `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files exist.`,
     retriable: false,
@@ -81,7 +81,7 @@ export const ERROR_CODES = {
   },
   TARGET_REFUSED: {
     exit: 7,
-    cause: 'The target directory is not inside a restore root, so this restorer may not write to it.',
+    cause: 'The restorer service refuses to write to the target directory, because it is outside the allowed directories (restore roots).',
     remedy: 'Choose a directory inside a configured restore root.',
     retriable: false,
   },
@@ -90,12 +90,12 @@ export const ERROR_CODES = {
     cause:
       'The key range that this mirror would write in the target cluster contains other data, or belongs to another mirror.',
     remedy:
-      'Mirror to a separate prefix with --to-prefix, or make the range equal to the source with --replace, which deletes the keys that the source does not have.',
+      'Mirror to a separate prefix with --to-prefix, or use --replace to make the key range equal to the source cluster. --replace deletes the keys that the source cluster does not have.',
     retriable: false,
   },
   MIRROR_ONTO_SOURCE: {
     exit: 7,
-    cause: 'Mirroring a cluster onto itself would delete newer writes, or copy the copied keys again.',
+    cause: 'Mirroring a cluster onto itself would delete newer writes, or copy its own copies again and again.',
     remedy:
       'Check --to-endpoints. If the target really is another cluster, such as one restored from these backups, start the mirror with --other-cluster.',
     retriable: false,
@@ -103,16 +103,16 @@ export const ERROR_CODES = {
   MIRROR_RANGE_CHANGED: {
     exit: 7,
     cause:
-      'Another client wrote to the mirrored key range. The mirror stopped, so that it does not overwrite that write.',
+      'Another client wrote to the mirrored key range. The mirror stopped, to avoid overwriting the data of that client.',
     remedy:
-      'Stop that client, then run the mirror with --replace, which makes the range equal to the source again. With --foreign-writes overwrite, the mirror does this automatically.',
+      'Stop that client, then run the mirror with --replace to make the key range equal to the source cluster again. With --foreign-writes overwrite, the mirror overwrites such writes automatically.',
     retriable: false,
   },
   MIRROR_PROMOTED: {
     exit: 7,
-    cause: 'The target cluster was promoted for use by its own clients, so the mirror no longer writes to it.',
+    cause: 'The target cluster was promoted from a mirror to an independent cluster, so the mirror no longer writes to it.',
     remedy:
-      'No action is needed. To mirror again, and lose everything written to the target since the promotion, run `etcd-ops mirror resume --replace`.',
+      'No action is needed. To mirror again, run `etcd-ops mirror resume --replace`. That discards everything written to the target cluster since the promotion.',
     retriable: false,
   },
   MEMBER_ALONE: {
@@ -131,7 +131,7 @@ export const ERROR_CODES = {
   DATA_DIR_IN_USE: {
     exit: 7,
     cause: 'An etcd or another restore is using the data directory.',
-    remedy: 'Stop that etcd first; nothing was changed.',
+    remedy: 'Stop the etcd that uses the directory first; nothing was changed.',
     retriable: true,
   },
   DATA_DIR_BROKEN: {
@@ -151,7 +151,7 @@ export const ERROR_CODES = {
   },
   PLANS_BUSY: {
     exit: 9,
-    cause: 'Other undelete requests are using all the memory that the service has for planning.',
+    cause: 'Other undelete requests are using all the memory that the service may use to plan undeletes.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },
@@ -164,14 +164,14 @@ export const ERROR_CODES = {
   },
   DELETION_ALARM: {
     exit: 8,
-    cause: 'A deletion raised an alarm, and its pin still exists.',
+    cause: 'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned.',
     remedy:
-      'If it was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
+      'If the deletion was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
     retriable: false,
   },
   NOTIFICATION_REFUSED: {
     exit: 12,
-    cause: 'A receiver did not accept the notification.',
+    cause: 'A notification receiver, such as a webhook, did not accept the notification.',
     remedy: "Check the receiver's address, format and secret.",
     retriable: false,
   },
@@ -179,7 +179,7 @@ export const ERROR_CODES = {
     exit: 8,
     cause: 'Most keys disappeared at once, or the endpoints now belong to another cluster.',
     remedy:
-      'If that was not intended, restore the earlier state. Otherwise, release the pin on that state with `etcd-ops unpin`.',
+      'If this change was not intended, restore the earlier state. If it was intended, release the pin on the earlier state with `etcd-ops unpin`.',
     retriable: false,
   },
   BACKUP_OF_OTHERS: {
@@ -191,9 +191,9 @@ export const ERROR_CODES = {
   },
   REPOSITORY_IN_USE: {
     exit: 9,
-    cause: 'Another daemon is backing up its cluster under the same name.',
+    cause: 'Another daemon is already writing backups under the same cluster name.',
     remedy:
-      "If this is a different cluster, give it its own repository with --cluster-name. If it is the same cluster, try again after the other daemon's next delta.",
+      "If the two daemons back up different clusters, give this cluster its own repository with --cluster-name. If they back up the same cluster, try again after the other daemon's next delta.",
     // The other daemon may stop.
     retriable: true,
   },
@@ -202,20 +202,20 @@ export const ERROR_CODES = {
     cause:
       'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; new changes stay in the backlog until then. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; until then, new changes are kept in the backlog and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 
   CLUSTER_SPEC_CHANGED: {
     exit: 10,
-    cause: 'The configuration of the cluster was changed in the meantime.',
+    cause: 'The configuration of the cluster was changed by another user or process after it was read.',
     remedy: 'Review the configuration with `etcd-ops cluster show`, and edit it again.',
     retriable: false,
   },
   REQUEST_EXPIRED: {
     exit: 10,
     cause: 'No service started the request before its deadline.',
-    remedy: 'Start a restorer for that pool (ETCD_OPS_RESTORE_POOL), then repeat the request.',
+    remedy: 'Start a restorer service for the requested pool (ETCD_OPS_RESTORE_POOL), then repeat the request.',
     retriable: false,
   },
   BUS_UNREACHABLE: {
@@ -226,9 +226,9 @@ export const ERROR_CODES = {
   },
   BUS_FENCED: {
     exit: 10,
-    cause: 'Another process wrote to the event stream of this cluster.',
+    cause: 'Another process wrote to the NATS stream that holds the captured changes of this cluster.',
     remedy:
-      'Capture restarts automatically. If this happens again, check that only one owner is configured for the cluster.',
+      'Capture restarts automatically. If this happens again, check that only one daemon or watcher service is configured to capture this cluster.',
     retriable: true,
   },
   BUS_MESSAGE_INVALID: {
@@ -241,7 +241,7 @@ export const ERROR_CODES = {
     exit: 10,
     cause: 'A newer version of etcd-ops wrote this message or record in NATS.',
     remedy:
-      'Upgrade this service or command too. Until then, it skips what it cannot read and processes everything else.',
+      'Upgrade this service or command too. Until then, it skips the messages and records that it cannot read, and processes all others.',
     // A newer service may process it in the meantime.
     retriable: true,
   },
@@ -269,20 +269,20 @@ export const ERROR_CODES = {
     exit: 13,
     cause: 'A backup is encrypted, and none of the available identities can decrypt it.',
     remedy: (say) =>
-      `Give the private key (identity) of one of the backup's recipients with ${say.option('identity-file')}, or with ETCD_OPS_IDENTITY_FILE for services.`,
+      `Specify a private key (identity) that matches one of the public keys that the backup was encrypted to. Use ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
   },
   IDENTITY_COMMAND_FAILED: {
     exit: 13,
     cause: 'The program of --identity-command failed, so the key for encrypted backups is not available.',
-    remedy: 'Run that program by hand as the same user: check its login, its permission for the key, and the network.',
+    remedy: 'Run that program by hand as the user that runs etcd-ops. Check that it is logged in, may read the key, and can reach the network.',
     retriable: true,
   },
 
   BINARY_MISSING: {
     exit: 12,
     cause: 'A required program was not found.',
-    remedy: 'Install it or put it on PATH.',
+    remedy: 'Install the program, or add its directory to PATH.',
     retriable: false,
   },
   HOST_UNREACHABLE: {
@@ -299,7 +299,7 @@ export const ERROR_CODES = {
   },
   HOST_UNSUPPORTED: {
     exit: 12,
-    cause: 'Over ssh, only an etcd that runs as a static pod or a systemd unit can be recovered.',
+    cause: 'This etcd cannot be recovered over ssh, because it runs neither as a static pod nor as a systemd unit.',
     remedy: 'Follow docs/operations/distributions.md; nothing was changed.',
     retriable: false,
   },
@@ -319,13 +319,13 @@ export const ERROR_CODES = {
     exit: 12,
     cause: 'Another daemon uses this state directory.',
     remedy:
-      'If this is a different cluster, give it its own --cluster-name, because changing only --state-dir would leave both clusters in one repository. If it is the same cluster, one daemon is enough.',
+      'If the two daemons back up different clusters, give this one its own --cluster-name. Changing only --state-dir would leave both clusters in one repository. If they back up the same cluster, one daemon is enough.',
     retriable: false,
   },
   BACKUP_RUNNING: {
     exit: 12,
     cause: 'Another `snapshot --once` is backing up this cluster.',
-    remedy: 'Wait for it to finish. Its full snapshot is as recent as this one would be.',
+    remedy: 'Wait for the other command to finish. It takes a current full snapshot, so a second one is not needed.',
     retriable: true,
   },
   DISK_FAILED: {

@@ -36,7 +36,7 @@ export const ETCD_ERROR_CODES = {
     exit: 8,
     cause: 'etcd cannot check passwords while the cluster has no quorum.',
     remedy: (say) =>
-      `Restore the quorum. To take a last backup before that, use a client certificate whose CN is root (${say.option('cert')} and ${say.option('key')}, without a user; etcd must run with --client-cert-auth). Alternatively, stop this member and copy its whole member/ directory, and its WAL directory if that is separate.`,
+      `Restore the quorum. To take a last backup while there is no quorum, use a client certificate whose CN is root (${say.option('cert')} and ${say.option('key')}, without a user; etcd must run with --client-cert-auth). Alternatively, stop this member and copy its whole member/ directory, and its WAL directory if that is separate.`,
     retriable: true,
   },
   ETCD_LEARNER: {
@@ -50,13 +50,13 @@ export const ETCD_ERROR_CODES = {
     exit: 8,
     cause: 'etcd found that its members hold different data, and raised the alarm CORRUPT.',
     remedy: (say) =>
-      `Give the endpoints of all members. ${say.command('members', '--hash')} finds the damaged member, and \`etcd-ops recover member\` replaces it and disarms the alarm. Earlier backups stay restorable.`,
+      `Give the endpoints of all members. ${say.command('members', '--hash')} finds the damaged member. \`etcd-ops recover member\` then replaces that member and disarms the alarm. Earlier backups stay restorable.`,
     retriable: true,
   },
   ETCD_WRONG_CLUSTER: {
     exit: 8,
     cause: 'An endpoint belongs to another cluster.',
-    remedy: 'List only endpoints of one cluster.',
+    remedy: 'Specify only endpoints that belong to the same cluster.',
     retriable: false,
   },
   ETCD_NAMESPACED: {
@@ -79,7 +79,7 @@ export const ETCD_ERROR_CODES = {
   },
   SNAPSHOT_INCOMPLETE: {
     exit: 8,
-    cause: 'The snapshot stream ended before its trailing hash.',
+    cause: 'The snapshot from etcd is incomplete: the stream ended before the hash that etcd sends last.',
     remedy: 'The snapshot is retried; nothing was uploaded.',
     retriable: true,
   },
@@ -116,7 +116,7 @@ export const ETCD_ERROR_CODES = {
   },
   CLUSTER_FORKED: {
     exit: 8,
-    cause: "The cluster's history has diverged from the changes that were captured.",
+    cause: "The cluster's history has diverged from the changes that were captured, for example because etcd was restored.",
     remedy: 'A new timeline begins automatically; earlier timelines stay restorable.',
     retriable: false,
   },

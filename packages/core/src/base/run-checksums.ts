@@ -146,7 +146,7 @@ function requireSum(
   const expected = runs.slice(start, start + DIGITS);
   const found = crc32Hex(sum);
   if (found === expected) return;
-  const wanted = expected === '' ? 'nothing was there' : `${expected} was recorded`;
+  const wanted = expected === '' ? 'no checksum was recorded for them' : `${expected} was recorded`;
   throw damaged(`bytes ${from} to ${end - 1} have the CRC-32 ${found}, and ${wanted}`);
 }
 

@@ -50,7 +50,7 @@ const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
   `History before revision ${revision} is left out (${counted(rows, 'change')}, ${megabytes(bytes)})`;
 
 const stillInBackups = (say: Surface): string =>
-  `That history stays in the backups for \`get\`, \`diff\` and \`undelete\`; ${say.option('keep-history')} all restores it too.`;
+  `That history stays in the backups for \`get\`, \`diff\` and \`undelete\`. To restore the history too, use ${say.option('keep-history')} all.`;
 
 const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
   `${isQuotaAssumed ? "etcd's default quota" : 'the quota'} of ${megabytes(quotaBytes)}`;
@@ -87,7 +87,7 @@ const TEXTS = {
   pinnedWhileMarked: ({ count }: { count: number }) =>
     `${count} of the objects that this revision needs had been marked for removal, so a garbage collection that is running now may still delete them. Run \`list\` in a minute to check that the revision is still restorable.`,
   recordNotRenewed: ({ problem }: { problem: string }) =>
-    `The target keeps its earlier cluster.json, which may name retired keys: ${problem}`,
+    `The target keeps its earlier cluster.json, which may list encryption keys that are no longer in use: ${problem}`,
   damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} is damaged and was not used: ${problem}`,
   doubtedNotUsed: (facts: DoubtFacts) => `${andMore(facts)} was not used: ${facts.reason}.`,
@@ -122,7 +122,7 @@ const TEXTS = {
     return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, ${howToStore(facts)}, fix what ${say.command('status')} reports about the uploader or the store, and repeat this command.`;
   },
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
-    `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads them once it runs again, so start it before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
+    `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads those changes once it runs again, so start it before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. Any changes that are still missing after that exist only in etcd's own data.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
@@ -141,9 +141,9 @@ const TEXTS = {
   ) =>
     `Timeline ${others} also has a revision ${revision}. This state is from timeline ${timeline}, the newest. Use ${say.option('timeline')} to select another timeline.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
-    `The full snapshot of revision ${full} is cut back to revision ${revision}. Leases that ended between these revisions are unknown, and users and roles are those of revision ${full}.`,
+    `The full snapshot of revision ${full} is cut back to revision ${revision}, by removing its later changes. Leases that ended between these revisions are unknown, and users and roles are those of revision ${full}.`,
   usersChangedLater: ({ time }: { time: string }) =>
-    `Users, roles or passwords had changed by ${time}, but this state has the earlier ones. Repeat those changes after you start etcd.`,
+    `Users, roles or passwords had changed by ${time}, but this state has the earlier users, roles and passwords. Repeat those changes after you start etcd.`,
   passwordsKept: ({ users }: { users: string[] }) =>
     `The password of ${users.join(' and ')} is the one that you gave, not the one in the backup. Restore every member with the same password.`,
   authEnabledLater: ({ time }: { time: string }) =>
@@ -154,7 +154,7 @@ const TEXTS = {
     `This restore has different members (${restored}) than the cluster had (${recorded}). To restore the original members, give: ${flags}`,
   wouldBeRefused: ({ problem }: { problem: string; problemZh: string }) => `This restore would be refused: ${problem}`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
-    `Timeline ${newer} had begun by then, but has no backup that is known to be that old, so this state is from timeline ${timeline}.`,
+    `Timeline ${newer} had begun by the requested time, but has no backup that is known to be from that time or earlier, so this state is from timeline ${timeline}.`,
   timesEncrypted: ({ key }: { key: string }, say: Surface) =>
     `The timestamps in ${key} are encrypted. With ${say.option('identity-file')}, this time may resolve to a later revision.`,
   timeUncertain: ({ first, last, from, to }: { first: number; last: number; from: string; to: string }) =>
@@ -166,13 +166,13 @@ const TEXTS = {
   encryptionKeysMissing: (facts: KeyFacts & { isCertain: boolean }, say: Surface) =>
     `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server does not have' : 'the cluster no longer uses'}. Kubernetes cannot read those objects until that key is in the EncryptionConfiguration of every API server. ${storedConfiguration(facts, say)}`,
   encryptionKeysUnchecked: (facts: KeyFacts, say: Surface) =>
-    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have it. ${storedConfiguration(facts, say)}`,
+    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have that key. ${storedConfiguration(facts, say)}`,
   encryptionKeysUnread: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
-    `This state is too large to check here whether it needs retired Kubernetes encryption keys. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} lists those keys.`,
+    `This state is too large for this command to check whether it needs retired Kubernetes encryption keys. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} lists those keys.`,
   kubernetesSearchFailed: (_facts: Record<string, never>) =>
     'This state could not be inspected. If it belongs to a Kubernetes cluster, it may need retired encryption keys, or contain terminating namespaces.',
   raftTermFalls: (_facts: Record<string, never>) =>
-    'The raft term is reset. If the cluster keeps its ID, restart the clients that reject a lower term, such as Patroni.',
+    'The restore resets the raft term. If the cluster keeps its ID, restart the clients that reject a lower term, such as Patroni.',
   v2KeysLost: ({ names, host, save }: { names: string[]; host?: string | undefined; save: string }) =>
     `${names.length === 0 ? 'Keys of the v2 API, if there are any,' : `The keys of the v2 API (${names.join(', ')})`} are not in any backup, so a recovered cluster will not have them. Save them${host === undefined ? '' : ` on ${host}`} with \`${save}\`.`,
   certificatesExpired: ({ host, paths }: { host: string; paths: string[] }) =>
@@ -198,7 +198,7 @@ const TEXTS = {
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
     `Temporary files beside ${path} could not be removed: ${problem}`,
   sameRevisionForOthers: ({ ask }: { ask: string }) =>
-    `Every other member must get the same revision: ${ask}, even if there are newer backups by then.`,
+    `Every other member must get the same revision: ${ask}, even if there are newer backups when you restore those members.`,
   formerName: ({ former, cluster }: { former: string; cluster: string }) =>
     `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
   plannedByNames: (_facts: Record<string, never>) => 'Based on object names only: no object was read yet.',
@@ -224,9 +224,9 @@ const TEXTS = {
   logApplied: ({ requests, revision }: { requests: number; revision: number }) =>
     `The log beside the file contained ${counted(requests, 'request')} that the database did not have. The log was applied up to revision ${revision.toLocaleString('en-US')}.`,
   logTxnsInDoubt: ({ count }: { count: number }) =>
-    `The log contains ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones reject. The files do not record the patch release, so every write that etcd may have acknowledged was applied. Use \`restore --from-version\` to specify the release.`,
+    `The log contains ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones reject. The files do not record which patch release wrote them, so the restore applied every write that etcd may have acknowledged. Use \`restore --from-version\` to specify the release.`,
   logOutcomesUnknown: ({ count }: { count: number }) =>
-    `The log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd had a different result, later revisions and conditional writes differ from the original. Check the newest keys.`,
+    `The log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd got a different result than this restore, later revisions and conditional writes differ from those in the original cluster. Check the newest keys.`,
   logAuthChangesLost: ({ count }: { count: number }) =>
     `${counted(count, 'change')} of users or roles in the log could not be applied. Check the users and roles.`,
   sizeUncertain: ({ problem }: { problem: string }) =>

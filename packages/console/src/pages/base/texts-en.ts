@@ -54,7 +54,7 @@ export const TEXTS_EN = {
   loadingKeys: 'Reading the keys',
   counting: 'counting',
   opening: 'Opening this point in time',
-  openingWhy: 'The data is restored once for browsing. After that, keys load immediately.',
+  openingWhy: 'The backup is restored to a temporary copy for browsing. This happens only once, and keys then load immediately.',
   percent: (value: number) => `${value} %`,
 
   restorableTo: (age: string) => `Restorable to ${age}`,
@@ -83,7 +83,7 @@ export const TEXTS_EN = {
   fulls: 'Snapshots',
   proven: 'tested',
   gap: 'Gap',
-  leaving: 'Retention will delete the hatched backups',
+  leaving: 'Retention will delete the backups in the hatched area',
   backupsSince: (day: string) => `Backups since ${day}`,
   pinMoment: 'Pin…',
   whole: 'All history',
@@ -102,7 +102,7 @@ export const TEXTS_EN = {
   keysBack: 'Keys are back',
   findingDeletion: 'Looking for the deletion',
   noChanges: 'The backups have no changes in this time range.',
-  estimated: 'This range counts only revisions. Choose a shorter range to see deletes.',
+  estimated: 'For a time range this long, the chart counts only revisions. Choose a shorter range to see deletes.',
   mostInStep: (most: string, time: string) => `${most} per ${time}`,
   burst: (deletes: number, seconds: number) =>
     `${count(deletes, 'key')} deleted${seconds >= 1 ? ` in ${Math.round(seconds)} s` : ''}`,

@@ -14,7 +14,7 @@ const EN = {
   backlog: {
     safe: {
       title: 'New changes are safe on the backup host',
-      note: 'Changes are still captured, and stay on the disk of that host until they can be uploaded. Keep that disk: a restore from the store contains only the uploaded changes.',
+      note: 'Changes are still captured, and stay on the disk of the backup host until they can be uploaded. Do not discard that disk, because a restore from the store contains only the uploaded changes.',
     },
     unsafe: {
       title: 'New changes are not safe on the backup host',
@@ -64,7 +64,7 @@ const EN = {
       subject: 'New machine',
       question: 'whether a new machine can find the backups',
       yes: 'Can find the backups and their settings',
-      no: 'Records that it needs are missing from the store',
+      no: 'Records that a new machine needs are missing from the store',
     },
     etcd: {
       subject: 'etcd',

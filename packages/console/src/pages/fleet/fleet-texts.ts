@@ -53,7 +53,7 @@ const EN = {
   noneHere: 'No cluster is in this state',
   clear: 'Show all',
   noCluster: 'Add an etcd cluster to back up',
-  noClusterWhy: 'Give the address of one of its members. The first full snapshot is uploaded within a minute.',
+  noClusterWhy: 'Specify the address of one etcd member. The first full snapshot is uploaded within a minute.',
   states: {
     'no-quorum': 'No quorum',
     corrupt: 'Data differs',

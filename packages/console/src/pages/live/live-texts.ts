@@ -69,7 +69,7 @@ const EN = {
   beginWith: 'All keys that begin with',
   andMore: (value: number) => `and ${value.toLocaleString('en')} more`,
   canUndo: 'This can be undone with one click.',
-  cannotUndo: 'These keys are too many or too large for the console to undo their deletion.',
+  cannotUndo: 'The console cannot undo this deletion, because the keys are too many or too large.',
   backupsHaveThem: 'You can restore them from the backups with `etcd-ops undelete`.',
   noBackups: 'This console has no access to backups.',
   ownedPrefix: 'The Kubernetes API server manages some of these keys. Delete the objects with kubectl.',

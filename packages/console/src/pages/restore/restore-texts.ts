@@ -13,17 +13,17 @@ const EN = {
   all: (count: number) => (count === 1 ? 'The whole cluster, one member' : `The whole cluster, ${count} members`),
   allWhy: 'A new data directory for each member. Together they start as one cluster.',
   hosts: 'Each member on its own host',
-  hostsWhy: 'The restorer on each host writes the data directory of that member. All members start with the same data.',
+  hostsWhy: 'The restorer service on each host writes the data directory of that member. All members start with the same data.',
   pool: 'Restorer pool',
   poolOf: (member: string) => `Restorer pool on the host of ${member}`,
   poolWhy: 'The pool is the ETCD_OPS_RESTORE_POOL of the restorer on that host. It defaults to the member name.',
   onHost: (member: string, pool: string) => (member === pool ? member : `${member} (${pool})`),
   hostsAfter:
-    'When all members are restored, stop the old members, and start etcd on each host from its new directory. If the restore of a member fails, fix the cause and retry only that member on this page. It will get the same data as the others.',
+    'When all members are restored, stop the old members, and start etcd on each host from its new directory. If the restore of a member fails, fix the cause and retry only that member on this page. That member will get the same data as the others.',
   one: 'One data directory',
   oneWhy: 'To inspect the data, or for a single-member cluster.',
   file: 'A snapshot file',
-  fileWhy: 'To restore with etcdutl, k3s, RKE2, Talos or OpenShift. A restorer writes the file.',
+  fileWhy: 'To restore with etcdutl, k3s, RKE2, Talos or OpenShift. A restorer service writes the file.',
   fileHereWhy:
     'To restore with etcdutl, k3s, RKE2, Talos or OpenShift. This console writes the file for you to download.',
   writeFile: 'Write the snapshot file',
@@ -35,7 +35,7 @@ const EN = {
   download: (name: string, bytes: string) => `Download ${name}, ${bytes}`,
   fileOf: (bytes: string) => `1 file of about ${bytes}`,
   dirs: 'Data directories',
-  dirsWhy: 'For the whole cluster or one member. A command writes them on the machine where you run it.',
+  dirsWhy: 'For the whole cluster or one member. You get a command that writes the data directories on the machine where you run it.',
   dirOf: (bytes: string) => `${bytes} for each member`,
   members: 'Members (etcd --initial-cluster)',
   membersWrong: 'Write each member as name=https://address:2380, with commas between them.',
@@ -48,7 +48,7 @@ const EN = {
   rootWhy: 'The path must be inside a directory that the restorer may write to (ETCD_OPS_RESTORE_ROOTS).',
   who: 'Who watches this cluster?',
   watched: 'Kubernetes, or other clients that remember revisions',
-  watchedWhy: 'The revision is bumped above any that clients have seen, so that they reload their caches.',
+  watchedWhy: 'The revision is bumped above every revision that clients have seen, so that the clients reload their caches.',
   unwatched: 'No client',
   unwatchedWhy: 'Revisions stay exactly as they were.',
   happens: 'What will happen',
@@ -68,7 +68,7 @@ const EN = {
   begin: (count: number) => (count === 1 ? 'Restore one member' : `Restore ${count} members`),
   after: 'After the restore, stop the old members, move each directory to its host, and start etcd from it.',
   newCluster:
-    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. Its first backup reports the new ID and pins the last state of the old cluster. Release that pin once the restored cluster works.',
+    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. The first backup of the restored cluster reports the new ID and pins the last state of the old cluster. Release that pin once the restored cluster works.',
   anotherRestore: 'Plan another restore',
   command: 'Equivalent command',
   phases: {
@@ -87,7 +87,7 @@ const EN = {
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from the new directories.',
   goesOn: 'The restore continues if you close this page.',
   survivors: (members: readonly string[]) =>
-    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Prefer the command above to a restore: it keeps the writes that exist on the surviving members but are missing from the backups.`,
+    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Use the command above instead of a restore if you can. That command keeps the writes that exist on the surviving members but are missing from the backups.`,
   stillRuns: (members: readonly string[]) =>
     `The cluster is still running (${members.join(', ')}). A restore creates a second cluster, without the later writes. If keys were only deleted, undelete them in the running cluster instead.`,
   start: (member: string) => `Start ${member}`,

@@ -22,7 +22,7 @@ const EN = {
   release: 'Only this Helm release',
   releaseHint: 'name of a release',
   leaveLeased: (value: number) => `Skip keys that have a lease${value === 0 ? '' : ` (${value.toLocaleString('en')})`}`,
-  leaveLeasedWhy: 'They may be locks or sessions of running programs.',
+  leaveLeasedWhy: 'Keys with a lease may be locks or sessions of running programs.',
   deed: 'Roll them back',
   guarded: {
     claims: 'PersistentVolumeClaims, and the data on their disks if the reclaim policy is Delete',
@@ -39,7 +39,7 @@ const EN = {
   typeName: (cluster: string, value: number) => `Type ${cluster} to change ${keys(value)}`,
   button: (value: number) => `Roll back ${keys(value)}`,
   how: 'The current state is pinned first, so you can undo the rollback. A key that another client changes in the meantime is skipped.',
-  pinning: 'Pinning the current state. This may have to wait for the next backup.',
+  pinning: 'Pinning the current state. The pin may have to wait for the next backup.',
   done: (value: number) => `${keys(value)} rolled back`,
   remaining: (value: number) => `Kubernetes has not removed ${keys(value)} yet, because finalizers are pending:`,
   undo: 'Undo this rollback',

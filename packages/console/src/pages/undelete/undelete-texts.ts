@@ -13,7 +13,7 @@ const EN = {
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
   how: 'A key is written only if it has not changed since this plan was made.',
-  undo: 'The current values stay in the backups, so you can restore them in the same way.',
+  undo: 'The current values stay in the backups, so you can undelete them later on this page.',
   writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keys(all)} written`,
   goesOn: 'Writing continues if you close this page.',
   done: (value: number) => (value === 1 ? '1 key is back' : `${keys(value)} are back`),
@@ -41,14 +41,14 @@ const EN = {
     `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Compare again when they are gone.`,
   holder: (name: string, finalizers: string) => `${name} blocks the deletion with the finalizer ${finalizers}.`,
   missingReferences: (names: readonly string[]) =>
-    `The restored objects refer to these missing objects, and will not work until you undelete or create them: ${names.join(', ')}.`,
+    `The restored objects will not work until you undelete or create these missing objects that they refer to: ${names.join(', ')}.`,
   changedSince: 'Changed since, and not overwritten',
   lostByOverwriting: 'What will be overwritten',
   andMore: (value: number) => `And ${keys(value)} more. The Keys page shows all differences.`,
   fewerKinds: 'Choose fewer kinds',
   sameCommand: 'Equivalent command',
   commandOverNats:
-    'Run the command as the NATS user operator-ops. It compares the backup with the running cluster again, shows its plan, and asks for confirmation. The restorers then write the keys.',
+    'Run the command as the NATS user operator-ops. It compares the backup with the running cluster again, shows its plan, and asks for confirmation. The restorer services then write the keys.',
   lost: 'The connection was lost. Compare again to see what was written.',
 };
 export type UndeleteTexts = typeof EN;

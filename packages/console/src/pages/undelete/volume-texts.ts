@@ -11,7 +11,7 @@ const EN = {
   kept: (names: string) =>
     `These volumes are kept with the policy Retain, and applying this plan binds them to their claims: ${names}.`,
   pending: (names: string) =>
-    `The deletion of ${names} is still pending. To cancel it, run the command of this plan with \`--cancel-deletion\`.`,
+    `The deletion of ${names} is still pending. To cancel it, run the undelete command on this page with \`--cancel-deletion\`.`,
 };
 
 const ZH: typeof EN = {

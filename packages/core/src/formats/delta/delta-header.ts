@@ -75,7 +75,7 @@ function assertNoKey(bytes: Buffer): void {
   const keyId = bytes.subarray(KEY_ID_OFFSET, KEY_ID_OFFSET + 16);
   if (keyId.every((byte) => byte === 0)) return;
   throw new EtcdOpsError('DELTA_DAMAGED', {
-    message: `Delta, byte ${KEY_ID_OFFSET}: it contains the key id ${keyId.toString('hex')}, and no version of etcd-ops writes one there`,
+    message: `Delta, byte ${KEY_ID_OFFSET}: it contains the key id ${keyId.toString('hex')}, but no version of etcd-ops writes a key id there`,
     remedy: {
       en: 'If the object is not damaged, another program wrote it. Read it with that program.',
       zh: '若该对象完好，则它是由其他程序写入的：请使用那个程序。',

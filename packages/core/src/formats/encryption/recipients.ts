@@ -58,7 +58,7 @@ export async function checkRecipients(given: readonly string[]): Promise<Recipie
   const hybrids = texts.filter(isHybrid).length;
   if (hybrids > 0 && hybrids < texts.length) {
     throw invalidKeys({
-      en: 'Post-quantum recipients (age1pq1...) cannot be mixed with classic recipients, which would defeat the post-quantum protection',
+      en: 'Post-quantum recipients (age1pq1...) cannot be mixed with classic recipients, because mixing them would defeat the post-quantum protection',
       zh: '后量子接收者（age1pq1...）不能与传统接收者混用，否则后量子保护会失效',
     });
   }
@@ -71,7 +71,7 @@ async function checkOne(text: string): Promise<void> {
     throw invalidKeys(
       { en: 'A recipient is a secret key', zh: '有一个接收者其实是私钥' },
       {
-        en: 'Remove it from the configuration and treat it as exposed; the recipient is the line "# public key: age1..." of its key file.',
+        en: 'Remove the secret key from the configuration, and treat it as exposed. Use its public key as the recipient instead: see the line "# public key: age1..." of its key file.',
         zh: '请将它从配置中删除，并视为已泄露；接收者是密钥文件中的 "# public key: age1..." 一行。',
       },
     );

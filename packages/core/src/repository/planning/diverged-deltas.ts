@@ -50,7 +50,7 @@ export async function requireOneHistory(
       zh: `时间线 ${timeline} 中出现了历史分叉（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
     },
     remedy: (say) => ({
-      en: `Revision ${newest} can still be restored, with ${flags(say)}, and so can each full snapshot, with ${say.option('snapshot')}. If the cluster is still running, stop the second daemon that writes to this repository and take a full snapshot.`,
+      en: `Revision ${newest} can still be restored, with ${flags(say)}. Each full snapshot can also be restored, with ${say.option('snapshot')}. If the cluster is still running, stop the second daemon that writes to this repository and take a full snapshot.`,
       zh: `仍可用 ${flags(say)} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止向该仓库写入的第二个守护进程并做一次全量备份。`,
     }),
     facts: { key: keys[1], revision, newest, timeline },

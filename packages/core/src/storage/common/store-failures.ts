@@ -126,7 +126,7 @@ const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
 const ARCHIVED = ['InvalidObjectState', 'BlobArchived'];
 
 const TOKEN_EXPIRED = {
-  en: 'The session token has expired. Renew it at its source; a changed credentials file is picked up without a restart.',
+  en: 'The session token has expired. Get a new token from the service that issued it. A changed credentials file is picked up without a restart.',
   zh: '会话 token 已过期：请在其来源处续期；文件变更后无需重启即可生效。',
 };
 
@@ -137,7 +137,7 @@ const NAME_CREDENTIALS: Remedy = (say) => ({
 
 const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   InvalidObjectState: {
-    en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, and then try again. Also remove the lifecycle rule that archives backups.',
+    en: 'Restore the object first from the archive storage class (`aws s3api restore-object`, `ossutil restore`). That takes hours; try again afterwards. Also remove the lifecycle rule that archives backups.',
     zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
   },
   PublicEndpointForbidden: {
@@ -147,11 +147,11 @@ const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   ExpiredToken: TOKEN_EXPIRED,
   SecurityTokenExpired: TOKEN_EXPIRED,
   BlobArchived: {
-    en: 'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, and then try again. Also remove the lifecycle rule that archives backups.',
+    en: 'Rehydrate the blob first (`az storage blob set-tier --tier Hot`). That takes hours; try again afterwards. Also remove the lifecycle rule that archives backups.',
     zh: '请先解冻该 blob（`az storage blob set-tier --tier Hot`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
   },
   AuthenticationFailed: {
-    en: 'The key does not belong to the account, or the SAS token has expired or is for another container.',
+    en: 'The account key does not belong to this storage account, or the SAS token has expired or is for another container.',
     zh: '密钥不属于该账户，或 SAS 已过期或属于另一个容器。',
   },
   AuthorizationFailure: {

@@ -172,7 +172,7 @@ function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
     remedy: {
-      en: 'Check that the role exists, that it trusts this machine or service account, and that its service can be reached.',
+      en: 'Check that the role exists, that it trusts this machine or service account, and that the service that issues its credentials can be reached.',
       zh: '请确认该角色存在、信任本机或该服务账号，并且能连接到签发凭证的服务。',
     },
     ...(cause === undefined ? {} : { cause }),

@@ -52,7 +52,7 @@ const UNKNOWN_CONDITION = ['NotImplemented', 'UnsupportedOperation'];
 
 /** MinIO lists unfinished uploads for a whole key only (ListMultipartUploads in cmd/erasure-multipart.go). */
 const UPLOADS_OF_MINIO =
-  'unfinished uploads: MinIO does not list them by folder, so etcd-ops cannot remove them; MinIO itself removes them after a day (its setting api stale_uploads_expiry)';
+  'unfinished uploads: MinIO does not list them by folder, so etcd-ops cannot remove them; MinIO itself removes them after a day (see its setting api stale_uploads_expiry)';
 
 function isMinio(product: string | undefined): boolean {
   return /^minio/i.test(product ?? '');
