@@ -6,9 +6,9 @@ export interface Backoff {
   factor?: number;
 }
 
-/** Returns the delay of an exponential backoff after an attempt, which is counted from 1. It has no jitter. */
+/** Returns how long to wait after the given attempt, with exponential backoff and no jitter. The first attempt has the number 1. */
 export function backoffMs(attempt: number, { firstMs, maxMs, factor = 2 }: Backoff): number {
-  // Keep the power finite, because a first delay of 0 times Infinity is NaN.
+  // Cap the exponential factor. It could otherwise grow to Infinity, and a `firstMs` of 0 times Infinity is NaN.
   return Math.min(firstMs * Math.min(factor ** (attempt - 1), Number.MAX_SAFE_INTEGER), maxMs);
 }
 

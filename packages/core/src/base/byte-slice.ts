@@ -1,6 +1,6 @@
 /**
- * A reusable view of the bytes [start, end) of a buffer, which its owner moves along the buffer. Creating a separate view for each of a
- * million rows would keep the garbage collector busy. The contents are valid only until the owner moves the view.
+ * A reusable view of the bytes [start, end) of a buffer. The code that owns the view moves it from one row to the next, because creating a
+ * view for each of a million rows would keep the garbage collector busy. The contents are valid only until the view is moved.
  */
 export class ByteSlice {
   bytes: Buffer = Buffer.alloc(0);

@@ -22,7 +22,7 @@ export interface DocumentKind<T> {
   damage: SpecificCode;
 }
 
-/** Describes a kind of record in a repository. All record kinds are at version 1. */
+/** Returns the `DocumentKind` for one type of JSON record in a repository, such as a pin. All record types are at format version 1. */
 export function recordKind<T>(name: string, schema: () => z.ZodType<T>): DocumentKind<T> {
   return { name, version: 1, schema, damage: 'MANIFEST_DAMAGED' };
 }

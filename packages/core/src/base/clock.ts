@@ -16,7 +16,7 @@ export const SLEEP_MS_MAX = 2 ** 31 - 1;
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.timeOrigin + performance.now(),
-  // This does not use node:timers/promises, whose promise takes twice the memory, because a fleet has thousands of sleeping tasks.
+  // This uses setTimeout directly. A sleep from node:timers/promises takes twice the memory, and a fleet has thousands of sleeping tasks.
   sleep(ms, signal) {
     if (signal?.aborted === true) return Promise.reject(cancelled(signal.reason));
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -47,7 +47,7 @@ export function cancelled(cause?: unknown): EtcdOpsError {
 }
 
 /**
- * Sleeps between two polls of a command that can be resumed.
+ * Sleeps between two polls. It is for commands that the user can interrupt, and then resume by running them again.
  * @throws EtcdOpsError CANCELLED, whose message says how to resume.
  */
 export async function pause(ms: number, signal?: AbortSignal, clock: Clock = systemClock): Promise<void> {

@@ -1,5 +1,6 @@
 /**
- * Compares bytewise, so a prefix sorts first. A loop is faster here than calling Buffer.compare, because keys are short and differ early.
+ * Compares two byte ranges in lexicographic order, so a prefix sorts before a longer value. It uses a loop, which is faster than
+ * Buffer.compare for keys that are short and differ early.
  */
 export function compareBytes(
   left: Uint8Array,

@@ -4,11 +4,11 @@ import { CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 /** The polynomial of zlib's CRC-32. `multiple` lists the exponents of a sparse multiple of it, which the WebAssembly kernel uses. */
 export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 155, 117, 89, 0] };
 
-/** Below this size, zlib is faster. */
+/** The input size from which the WebAssembly implementation is used. zlib is faster for smaller inputs. */
 const LONG_BYTES = 32 * 1024;
 /** The WebAssembly kernel is compiled only after this many bytes of long inputs, when the cost is likely to pay off. */
 const KERNEL_BYTES_MIN = 4 * 1024 * 1024;
-/** On ARM, zlib uses the processor's CRC instructions. */
+/** The WebAssembly implementation beats zlib only on x64. On ARM, zlib uses the processor's CRC instructions. */
 const IS_KERNEL_FASTER = process.arch === 'x64';
 
 let kernel: CrcKernel | undefined;

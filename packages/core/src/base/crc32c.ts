@@ -3,7 +3,7 @@ import { buildCrcTables, CrcKernel, type CrcPolynomial } from './crc/crc-kernel.
 /** `multiple` lists the exponents of a sparse multiple of the polynomial, which the WebAssembly kernel uses. */
 export const CASTAGNOLI: CrcPolynomial = { reflected: 0x82f63b78, multiple: [209, 144, 54, 39, 14, 0] };
 
-/** Below this size, copying into WebAssembly costs more than it saves. */
+/** Inputs below this size are checksummed in JavaScript, because copying them into WebAssembly would cost more than it saves. */
 const SHORT_BYTES = 16;
 /** WebAssembly is compiled (20 ms of CPU) only after this many bytes in total, so short-lived processes never pay for it. */
 const KERNEL_BYTES_MIN = 128 * 1024;

@@ -17,7 +17,7 @@ export class DamagedObjectError extends EtcdOpsError {
     details: { rule: string; cause?: unknown; remedy?: Remedy; facts?: FailureFacts },
   ) {
     const { rule, cause, remedy, facts } = details;
-    // The cast is safe, because damage never has the code USAGE or CONFIG_INVALID.
+    // The cast is safe, because an error about damaged data never has the code USAGE or CONFIG_INVALID.
     super(code as SpecificCode, {
       message: `${objectKey}: ${rule}`,
       cause,
@@ -44,9 +44,9 @@ export class DamagedObjectError extends EtcdOpsError {
 }
 
 /**
- * Runs work in layered mode, which reads a local full snapshot in place instead of copying it. Damage is then detected only when a page is
- * read. In that case, the work is repeated with a restored copy, because a restore checks the snapshot first and can fall back to other
- * backups.
+ * Runs `work` in layered mode, in which a local full snapshot is read in place instead of being copied. That mode detects damage only when
+ * it reads the damaged page. If that happens, `work` runs again on a restored copy. A restore checks the snapshot first, and can fall back
+ * to other backups.
  */
 export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
   try {
@@ -69,7 +69,7 @@ const DAMAGE_CODES: readonly ErrorCode[] = [
   'STORE_NOT_FOUND',
 ];
 
-/** Runs work that reads one object, and adds the object's key to any damage found. */
+/** Runs work that reads one backup object. If the work finds damage, the error is rethrown with the key of that object. */
 export async function blaming<Result>(objectKey: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
@@ -79,9 +79,9 @@ export async function blaming<Result>(objectKey: string, work: () => Promise<Res
 }
 
 /**
- * Converts the error for a local object that could not be opened. A missing object counts as damaged, so that the restore plan avoids it.
- * An object without read permission, or one that is temporarily unreadable, is still intact. Avoiding it would restore less than the
- * repository contains.
+ * Converts the error for a local object that could not be opened. A missing object counts as damaged, so that the next restore plan avoids
+ * it. Any other failure, such as a missing permission, does not count as damage. The object is then probably intact, and a plan without it
+ * would restore less than the repository contains.
  */
 export function asUnopened(objectKey: string, cause: unknown): EtcdOpsError {
   if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') {

@@ -5,7 +5,7 @@ export const DURATION_PATTERN = /^(\d+(\.\d+)?(ms|s|m|h|d))+$/;
 
 /**
  * Parses `10s`, `1m30s`, `500ms` or `0` into milliseconds. Returns undefined if the text is not a duration. The syntax is that of Go. The
- * flag parser uses this file without loading the rest of core.
+ * flag parser imports this file directly, to avoid loading the rest of core.
  */
 export function durationMs(text: string): number | undefined {
   if (text === '0') return 0;

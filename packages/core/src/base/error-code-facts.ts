@@ -2,7 +2,10 @@ import type { Remedy } from './remedy/remedy.ts';
 
 /** The general description of an error code, which is the same wherever the error occurs. */
 export interface ErrorCodeFacts {
-  /** The exit code of the process. Each family of errors has its own, so that scripts can distinguish the families. */
+  /**
+   * The exit code of the process. Each family of errors (such as etcd or store errors) has a different exit code, so that scripts can
+   * distinguish them.
+   */
   exit: number;
   cause: string;
   remedy: Remedy<string>;

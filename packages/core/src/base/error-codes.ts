@@ -194,7 +194,7 @@ export const ERROR_CODES = {
     cause: 'Another daemon is already writing backups under the same cluster name.',
     remedy:
       "If the two daemons back up different clusters, give this cluster its own repository with --cluster-name. If they back up the same cluster, try again after the other daemon's next delta.",
-    // The other daemon may stop.
+    // A retry may succeed, because the other daemon may have stopped by then.
     retriable: true,
   },
   REPOSITORY_GONE: {
@@ -242,7 +242,7 @@ export const ERROR_CODES = {
     cause: 'A newer version of etcd-ops wrote this message or record in NATS.',
     remedy:
       'Upgrade this service or command too. Until then, it skips the messages and records that it cannot read, and processes all others.',
-    // A newer service may process it in the meantime.
+    // A retry may succeed, because a service of a newer version may process the message by then.
     retriable: true,
   },
   BUS_FAILED: {

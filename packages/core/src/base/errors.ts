@@ -20,23 +20,26 @@ export interface ErrorDetails {
   isFinal?: boolean;
 }
 
-/** The codes for user mistakes. Each covers hundreds of different mistakes, so no general sentence could say what is wrong. */
+/**
+ * The error codes for user mistakes. Each of these codes covers hundreds of different mistakes, so it has no general sentence that says
+ * what is wrong.
+ */
 type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 
-/** Codes whose Chinese sentence is built from the facts of the failure. */
+/** The error codes whose Chinese message is built from the error's `facts` (its named parameters). */
 export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
 
-/** Details whose remedy may be English only, because the Chinese remedy is built from their facts. */
+/** Error details in which the remedy may be English only. The Chinese remedy is then built from the error's `facts`. */
 export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
   remedy?: Remedy<string | LocalizedText>;
 }
 
-/** Details that include their Chinese text, or a fact that selects it. */
+/** Error details that can be shown in Chinese. They include either the Chinese text, or an entry in `facts` that selects a Chinese text. */
 type TranslatedDetails =
   | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
 
-/** Codes whose Chinese remedy is built from facts, such as the restorable revisions. */
+/** The error codes whose Chinese remedy is built from the error's `facts`, such as the restorable revisions. */
 type FactualRemedyCode =
   | 'REVISION_NOT_RESTORABLE'
   | 'TIME_NOT_RESTORABLE'
@@ -45,7 +48,7 @@ type FactualRemedyCode =
   | 'HOST_FILES_MISSING'
   | 'REPOSITORY_IN_USE';
 
-/** The facts that select one of the Chinese remedies for a store error. */
+/** The entries of `facts` that select one of the Chinese remedies for a store error. */
 type StoreRemedyFacts = { systemError: string } | { foreignAnswer: string } | { speaks: 'http' };
 
 /**
@@ -60,8 +63,8 @@ export class EtcdOpsError extends Error {
   readonly #isFinal: boolean;
 
   /**
-   * The error for a user's mistake needs its message in both languages. For other codes, the Chinese message is built from the facts. A
-   * remedy needs both languages, unless the Chinese remedy is also built from the facts.
+   * An error for a user's mistake must be given its message in English and Chinese. For other codes, the Chinese message is built from
+   * `facts`. A remedy must be given in both languages, unless the Chinese remedy is also built from `facts`.
    */
   constructor(code: ErrorCode, details: TranslatedDetails);
   constructor(code: SpecificCode, details: ErrorDetails);
@@ -76,7 +79,8 @@ export class EtcdOpsError extends Error {
     );
     this.code = code;
     this.remedy = typeof remedy === 'string' ? remedy : remedy.en;
-    // The Chinese texts and the suggested commands and options are stored as facts, so that they are included in records and NATS messages.
+    // Store the Chinese texts and the suggested commands and options in `facts`, because `facts` is included in stored records and NATS
+    // messages.
     this.facts = {
       ...facts,
       ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
@@ -98,7 +102,10 @@ export class EtcdOpsError extends Error {
     return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }
 
-  /** Renders the texts for a `Surface`. `remedyZh` is absent if the Chinese remedy is built from the code and the facts. */
+  /**
+   * Renders the message and the remedy for one kind of output (a `Surface`), such as a terminal. `remedyZh` is absent if the Chinese remedy
+   * is built from the code and `facts`.
+   */
   textsOn(say: Surface): { message: string; remedy: string; remedyZh: string | undefined } {
     const { code, message, remedy, facts } = this;
     const { messageParts, remedyParts, remedyZh, remedyZhParts } = facts;

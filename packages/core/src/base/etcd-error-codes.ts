@@ -43,7 +43,7 @@ export const ETCD_ERROR_CODES = {
     exit: 8,
     cause: 'The member is a learner, which serves neither snapshots nor consistent reads.',
     remedy: 'Use the endpoints of voting members; `etcdctl member list` shows them.',
-    // The learner may be promoted.
+    // A retry may succeed, because the learner may have been promoted to a voting member by then.
     retriable: true,
   },
   ETCD_CORRUPT: {

@@ -1,9 +1,13 @@
 /**
- * Unwraps the `SuppressedError` that JavaScript throws when both the work in a `using` scope and its cleanup fail. That error has neither
- * the code nor the message of the two original errors. The error of the work decides what happens next, and reports mention both.
+ * Unwraps the `SuppressedError` that JavaScript throws when both the work in a `using` scope and its cleanup fail. A `SuppressedError` has
+ * neither the code nor the message of the two original errors. Callers act on the error of the work, and error reports also mention the
+ * error of the cleanup.
  */
 
-/** The number of cleanup errors kept per error. It is limited, because one error, such as an abort reason, can end any number of jobs. */
+/**
+ * The maximum number of cleanup errors that are kept for one error. A limit is needed because many jobs can fail with the same error
+ * object, such as an abort reason.
+ */
 const CLEAN_UPS_MAX = 3;
 const cleanUps = new WeakMap<Error, readonly unknown[]>();
 
@@ -30,7 +34,7 @@ export function cleanUpFailures(thrown: unknown): unknown[] {
   return [...all].filter((one) => !chain.has(one as Error));
 }
 
-/** Attaches cleanup errors to an error. This is needed when an error rewords another error without keeping it as its cause. */
+/** Attaches cleanup errors to an error. Use it for a new error that replaces another error without keeping that error as its `cause`. */
 export function noteCleanUps(error: unknown, failures: readonly unknown[]): unknown {
   if (error instanceof Error) {
     cleanUps.set(error, [...new Set([...(cleanUps.get(error) ?? []), ...failures])].slice(-CLEAN_UPS_MAX));

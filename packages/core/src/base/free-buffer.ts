@@ -1,10 +1,10 @@
-/** Smaller buffers may be part of a shared pool, and cost little to keep. */
+/** The smallest buffer that is freed explicitly. Smaller buffers may be part of Node's shared pool, and cost little to keep. */
 const FREED_BYTES_MIN = 64 * 1024;
 
 /**
- * Returns the memory of a large, unpooled buffer to the system immediately, because the garbage collector does not see how much memory a
- * few small objects hold. The buffer and all its views are empty afterwards. The caller MUST hold the only reference, and no read or write
- * may be using the buffer.
+ * Returns the memory of a large, unpooled buffer to the system immediately. The garbage collector would free it late, because it sees only
+ * a small object and not the memory behind it. The buffer and all its views are empty afterwards. The caller MUST hold the only reference,
+ * and no read or write may be using the buffer.
  */
 export function freeBuffer({ buffer, length }: Buffer): void {
   if (length < FREED_BYTES_MIN || length !== buffer.byteLength || !(buffer instanceof ArrayBuffer)) return;

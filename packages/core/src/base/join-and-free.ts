@@ -1,8 +1,8 @@
 import { freeBuffer } from './free-buffer.ts';
 
 /**
- * Joins the parts into one buffer and frees each as soon as it is copied; otherwise the same amount of memory would wait for the garbage
- * collector. The caller MUST hold the only references to the parts; they are empty afterwards.
+ * Joins the parts into one buffer, and frees each part as soon as it is copied. Otherwise the data would be in memory twice until the next
+ * garbage collection. The caller MUST hold the only references to the parts; they are empty afterwards.
  */
 export function joinAndFree(parts: Buffer[]): Buffer {
   const whole = Buffer.allocUnsafeSlow(parts.reduce((bytes, part) => bytes + part.length, 0));

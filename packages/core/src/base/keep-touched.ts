@@ -1,6 +1,9 @@
 import { utimes } from 'node:fs/promises';
 
-/** Touches a file at this interval until the result is disposed, as a heartbeat for other processes. A missing file is not an error. */
+/**
+ * Updates the modification time of a file every `periodMs`, as a heartbeat for other processes. It stops when the returned object is
+ * disposed. A missing file is not an error.
+ */
 export function keepTouched(path: string, periodMs: number): Disposable {
   const timer = setInterval(() => {
     const now = new Date();

@@ -45,14 +45,20 @@ export function asHex(bytes: Uint8Array): string {
     .replaceAll(/../g, String.raw`\x$&`);
 }
 
-/** Formats a key on one line, in a form that every command and request accepts: text, or all bytes as `\x2f`. */
+/**
+ * Formats an etcd key on one line, in a form that every command and request accepts as input. The form is either plain text, or hex escapes
+ * such as `\x2f` for all bytes.
+ */
 export function keyText(key: Uint8Array): string {
   if (isPlain(key) && key[0] !== BACKSLASH) return latin1(key);
   const text = asText(key);
   return text === undefined || /[\n\t]/.test(text) || HEX.test(text) ? asHex(key) : text;
 }
 
-/** Parses a key: text, or all bytes as `\x2f`, which is how `etcdctl get --hex` prints binary keys. */
+/**
+ * Parses an etcd key that is written either as plain text, or with hex escapes such as `\x2f` for all bytes. `etcdctl get --hex` prints
+ * keys with such escapes.
+ */
 export function keyBytes(text: string): Buffer {
   return HEX.test(text) ? Buffer.from(text.replaceAll(/\\x/gi, ''), 'hex') : Buffer.from(text);
 }

@@ -33,7 +33,10 @@ function lacksParent(path: string, error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOENT' && dirname(path) !== path;
 }
 
-/** Creates one directory. An existing directory does not always fail with EEXIST, because some file systems check the permissions first. */
+/**
+ * Creates one directory, and accepts one that already exists. It cannot rely on EEXIST, because some file systems check permissions first
+ * and report a different error.
+ */
 async function makeOne(path: string, mode: number): Promise<string | undefined> {
   try {
     await mkdir(path, mode);

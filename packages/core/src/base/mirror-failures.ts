@@ -1,4 +1,4 @@
-/** Kinds of failure of `etcd-ops mirror` that have no error code of their own. An error names its kind in the fact `ofMirror`. */
+/** Kinds of failure of `etcd-ops mirror` that have no separate error code. An error carries its kind in `facts.ofMirror`. */
 export type MirrorFailure =
   | 'unknown'
   | 'paused'

@@ -61,7 +61,10 @@ function isWanted(label: string, use: PemUse): boolean {
     : /^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label);
 }
 
-/** Throws unless the requested type is present. A file may also hold the other type, or curve parameters; those are skipped. */
+/**
+ * Throws unless the file contains the requested type of block (certificate or key). Blocks of the other type, and curve parameters, are
+ * allowed and skipped.
+ */
 function refuseOthers(labels: readonly string[], use: PemUse): void {
   if (labels.some((label) => isWanted(label, use))) return;
   if (labels.some((label) => label === 'PKCS7' || label === 'CMS')) {
@@ -129,7 +132,8 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
 }
 
 /**
- * Decodes wrapped PEM text. Kubernetes Secrets contain files in base64, and JSON and environment variables contain line endings as `\n`.
+ * Decodes PEM text that was encoded a second time. Kubernetes Secrets encode files in base64, and JSON and environment variables encode
+ * line endings as `\n`.
  */
 function unwrapped(text: string): string {
   const isBase64 = !text.includes('-----') && /^[A-Za-z0-9+/=\s]+$/.test(text);
@@ -147,7 +151,7 @@ function fromDer(bytes: Uint8Array, use: PemUse): string {
     try {
       return new X509Certificate(bytes).toString();
     } catch {
-      // It is a bundle or a key, which is reported below.
+      // The data is not a single certificate, but a bundle or a key. The code below reports that.
     }
   }
   throw new UnusablePemError(

@@ -1,14 +1,14 @@
 /** White space of every script, control characters and zero-width characters. */
 const EDGE = String.raw`[\s\p{Cc}\u00AD\u200B-\u200F\u2060\uFEFF]`;
 /**
- * Matches those characters at both ends. Without the lookbehind, a run of them in the middle would be rescanned from each of its
- * characters.
+ * Matches `EDGE` characters at the start and the end of a value. The lookbehind keeps the match fast: without it, a sequence of such
+ * characters in the middle would be scanned again from each position.
  */
 const AROUND = new RegExp(`^${EDGE}+|(?<!${EDGE})${EDGE}+$`, 'gu');
 
 /**
- * Matches a quoted value. Keyboards and word processors produce many kinds of quotes, so an opening quote matches any closing quote of its
- * kind.
+ * Matches a value in quotes. Keyboards and word processors produce many variants of quotation marks, so the opening and closing marks need
+ * only be of the same family, such as curly double quotes.
  */
 const QUOTED = /^(?:"(.*)"|'(.*)'|`(.*)`|[“”„‟＂](.*)[“”„‟＂]|[‘’‚‛＇](.*)[‘’‚‛＇]|「(.*)」|«(.*)»)$/su;
 

@@ -2,8 +2,8 @@ import { cancelled } from './clock.ts';
 import { collect } from './collect.ts';
 
 /**
- * The default number of concurrent reads. A distant store serves this many small reads in the time of one. It is also a store's default
- * limit of requests in flight.
+ * The default number of concurrent reads. Latency dominates small reads from a remote store, so this many take about as long as one. The
+ * number is also a store's default limit of concurrent requests.
  */
 export const READS_AHEAD = 64;
 const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
@@ -15,7 +15,7 @@ export interface PrefetchOptions<Item, Value> {
   bytesOf?: (item: Item) => number;
   /** The memory limit for the current item and the items that are read ahead. A larger item is read alone. */
   bytesMax?: number;
-  /** Closes a value that was read ahead, but that the caller did not reach. */
+  /** Closes a value that was read ahead but never yielded, because the caller's loop ended early. */
   discard?: (value: Value) => PromiseLike<void>;
   signal?: AbortSignal | undefined;
 }

@@ -5,7 +5,10 @@ import { hostname } from 'node:os';
 /** The states zombie and dead in /proc/<pid>/stat. */
 const ENDED = ['Z', 'X'];
 
-/** The placeholder start time on a system without /proc, where a process that reuses a pid cannot be distinguished from the old process. */
+/**
+ * The placeholder for a process's start time on a system without /proc. On such a system, a new process that reuses a pid cannot be
+ * distinguished from the old process.
+ */
 export const UNKNOWN_START = 'unknown';
 
 /**
@@ -58,10 +61,13 @@ export function placeOfPids(): string {
   }
 }
 
-/** A system without /proc has no containers, so all processes of a machine see each other. */
+/**
+ * Caches the result of `placeOfPids` on a system without /proc. Such a system has no containers, so all pids of the machine can be
+ * compared.
+ */
 let placeWithoutProc: string | undefined;
 
-/** Returns the boot session id on macOS, which has no machine-id and often no unique host name. */
+/** Returns the boot session id on macOS. It is used because macOS has no machine-id, and often no unique host name. */
 function bootOfMac(): string {
   if (process.platform !== 'darwin') return '';
   const { spawnSync } = process.getBuiltinModule('node:child_process');

@@ -1,12 +1,16 @@
 import { SLEEP_MS_MAX, type Clock } from './clock.ts';
 
-/** Number of steps in a timeout. A DNS lookup, a TLS handshake and a request together need about ten turns of the event loop. */
+/**
+ * The number of steps into which a timeout is divided. Each step gives the event loop one turn, and a DNS lookup, a TLS handshake and a
+ * request together need about ten turns.
+ */
 const STEPS = 20;
 const FACTOR_MAX = 100;
 
 /**
  * Multiplies a response timeout by ETCD_OPS_TEST_TIMEOUT_FACTOR, which tests set. The factor is 1 if it is unset or outside 1 to 100. The
- * timers in this file apply it themselves. Call this function for a timer that a library owns, and for a message that states the timeout.
+ * timers in this file already apply the factor. Call this function for a timeout that is passed to a library, or that is shown in a
+ * message.
  */
 export function stretched(timeoutMs: number): number {
   // oxlint-disable-next-line node/no-process-env -- All timers of a process share the factor, and tests change it while the process runs.
@@ -39,7 +43,7 @@ export class ResponseTimer implements Disposable {
     }, stepMs);
   }
 
-  /** Whether the time is up. A polling loop reads this before each poll, so that its last poll begins after the time is up. */
+  /** Whether the timeout has expired. A polling loop reads this before each poll, so that it always polls once more after the timeout. */
   get isOver(): boolean {
     return this.#passed >= this.#steps;
   }
@@ -68,8 +72,8 @@ export class ResponseTimer implements Disposable {
 }
 
 /**
- * Works like `AbortSignal.timeout`, but uses a `ResponseTimer`. That timer keeps running after the response, so a hot path should create
- * and clear its own timer.
+ * Works like `AbortSignal.timeout`, but uses a `ResponseTimer`. The timer is not cleared when the response arrives, so frequently called
+ * code should create and clear a `ResponseTimer` itself.
  */
 export function responseTimeout(timeoutMs: number): AbortSignal {
   const timeout = new AbortController();

@@ -5,12 +5,12 @@ import { firstFailure } from './first-failure.ts';
 import { isTimedOut } from './response-timer.ts';
 
 export interface RetryOptions {
-  /** Aborting ends a wait at once. The attempt itself gets the signal too. */
+  /** Aborting this signal ends the delay between two attempts immediately. The signal is also passed to each attempt. */
   signal?: AbortSignal | undefined;
   /**
-   * No attempt starts later than this many milliseconds after the first failure; without it, only the signal ends the retries. The time
-   * counts from the first failure, because otherwise an attempt that itself takes longer (a large part on a slow connection) would never be
-   * retried.
+   * No attempt starts later than this many milliseconds after the first failure. Without a deadline, only the signal ends the retries. The
+   * deadline does not count from the start of the first attempt, because a slow attempt (a large upload on a slow connection) would then
+   * never be retried.
    */
   deadlineMs?: number;
   attemptsMax?: number;
@@ -20,13 +20,13 @@ export interface RetryOptions {
   /** Returns the exact delay after an attempt, instead of the exponential backoff. */
   pauseMs?: (attempt: number) => number;
   /**
-   * By default, only an EtcdOpsError that is `retriable` is retried. Any other error is a bug or needs an operator, and is thrown
-   * immediately.
+   * Decides whether an error is retried. By default, only an EtcdOpsError that is `retriable` is retried. Any other error is a bug or needs
+   * an operator, and is thrown immediately.
    */
   shouldRetry?: (error: unknown) => boolean;
   /** Delay requested by the server (Retry-After): the next attempt does not start earlier, whatever `delayMsMax` is. */
   askedDelayMs?: (error: unknown) => number | undefined;
-  /** Called before each delay, so that the caller can log with a level that rises with the delay. */
+  /** Called before each delay. The caller can use it to log the failure, at a higher log level as the delays get longer. */
   onRetry?: (failure: RetryFailure) => void;
   clock?: Clock;
   random?: () => number;
@@ -44,7 +44,7 @@ const RETRY_DELAY_MS = 100;
 const RETRY_DELAY_MS_MAX = 10_000;
 
 /**
- * Retries a call. This is the only retry layer: wrap a call once, where its deadline is known, and never again in an outer caller.
+ * Retries a call. Do not nest retries: wrap a call once, in the code that knows its deadline, and not again in an outer caller.
  * @throws the error of the last attempt, or CANCELLED if the signal was aborted. If the signal timed out, it throws the last error before
  * the timeout, or else the error of the attempt that the timeout ended.
  */

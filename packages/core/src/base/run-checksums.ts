@@ -7,7 +7,7 @@ const RUNS_MAX = 1024;
 const DIGITS = 8;
 
 /**
- * The checksums of a file that is divided into blocks, called runs. It has the CRC-32 of each run as 8 hex digits, concatenated. All runs
+ * The checksums of a file that is divided into blocks, called runs. `runs` concatenates the CRC-32 of each run as 8 hex digits. All runs
  * have `runBytes` bytes, except the last, which may be shorter.
  */
 export interface RunChecksums {
@@ -16,8 +16,8 @@ export interface RunChecksums {
 }
 
 /**
- * Calculates the checksums of a file. The run size starts at 1 MiB. Whenever there would be more than 1,024 runs, adjacent pairs are
- * combined.
+ * Calculates the checksums of a file, one for each block (run). The run size starts at 1 MiB. Whenever there would be more than 1,024 runs,
+ * the run size doubles and adjacent checksums are combined.
  */
 export class RunSummer {
   #runBytes: number;
@@ -81,7 +81,10 @@ export class RunChecker {
     }
   }
 
-  /** The size of the parts that `addSum` takes, except the last. It is undefined for a run size that etcd-ops never writes. */
+  /**
+   * The number of bytes that each call of `addSum` must cover, except the last call. It is undefined if the checksums use a run size that
+   * etcd-ops never writes.
+   */
   get pieceBytes(): number | undefined {
     return this.#expected.runBytes % RUN_BYTES_MIN === 0 ? RUN_BYTES_MIN : undefined;
   }
@@ -108,7 +111,7 @@ export class RunChecker {
   }
 }
 
-/** Checks the runs of a file one by one, in any order. */
+/** Checks the blocks (runs) of a file against their checksums, one by one and in any order. */
 export class SingleRuns {
   readonly runBytes: number;
   readonly expected: RunChecksums;

@@ -3,8 +3,8 @@ import zhCN from 'zod/v4/locales/zh-CN.js';
 import type { LocalizedText } from './localized-text.ts';
 
 /**
- * A zod issue with its text in both languages. Zod copies unknown properties of an issue. `text` is a function, so the JSON in the message
- * of a ZodError stays English.
+ * A zod validation issue with its text in English and Chinese. Zod preserves extra properties of an issue, such as `text`. `text` is a
+ * function so that it is left out of the JSON in a ZodError's message, which therefore stays English.
  */
 interface Translated {
   text: () => LocalizedText;
@@ -35,14 +35,17 @@ export function brokenRule(text: LocalizedText): Translated & { code: 'custom'; 
   return { code: 'custom', message: text.en, text: () => text };
 }
 
-/** Returns what a schema found wrong, in both languages: the text of our own rule, or that of zod's locale. */
+/**
+ * Returns the text of a validation issue in English and Chinese. It uses the text given to `rule` if there is one, and otherwise zod's
+ * built-in text.
+ */
 export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   const en = issue.message;
   const own = (issue as Partial<Translated>).text?.();
   if (own !== undefined || issue.code === 'custom') return { en, zh: own?.zh ?? en };
-  // zod's Chinese locale would name the type of the input, but a finalized issue no longer contains the input.
+  // Translate `invalid_type` here. Zod's Chinese text names the type of the input, but a finalized issue no longer contains the input.
   if (issue.code === 'invalid_type') return { en, zh: `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}` };
-  // That locale also leaves the names of types in English, and omits the options of a union.
+  // Translate the following issues here too, because zod's Chinese texts leave type names in English, and omit the options of a union.
   if (issue.code === 'too_small' || issue.code === 'too_big') return limitText(issue);
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };
@@ -61,7 +64,7 @@ function limitText(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig): Lo
   return { en: issue.message, zh: `${subject}${limit}` };
 }
 
-/** Returns `place: what is wrong` for each issue. */
+/** Returns `<field path>: <what is wrong>` for each validation issue. */
 export function issueTexts(
   issues: readonly z.core.$ZodIssue[],
   placeOf: (path: readonly PropertyKey[]) => string,

@@ -1,6 +1,6 @@
 import { cancelled } from './clock.ts';
 
-/** Limits the number of concurrent holders; others wait in first-come, first-served order. */
+/** Limits how many callers can hold a slot at the same time. Further callers wait in first-come, first-served order. */
 export class Semaphore {
   #free: number;
   readonly #waiting = new Set<() => void>();

@@ -84,7 +84,10 @@ function tooLarge(path: string, bytesMax: number): Error {
   return Object.assign(new Error(`EFBIG: it has more than ${bytesMax} bytes`), { code: 'EFBIG', path });
 }
 
-/** The UTF-16 detection uses a ratio, to tolerate a few characters, such as U+4E00, whose zero byte is on the other side. */
+/**
+ * Text is detected as UTF-16 if zero bytes are this many times more common in one position of the byte pairs than in the other. A ratio
+ * tolerates a few characters, such as U+4E00, that have their zero byte in the other position.
+ */
 const ZEROS_RATIO = 4;
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';
@@ -94,7 +97,8 @@ function encodingOf(bytes: Uint8Array): Encoding {
   if (first === 0xff && second === 0xfe) return third === 0 && fourth === 0 ? 'utf-32' : 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
   if (first === 0 && second === 0 && third === 0xfe && fourth === 0xff) return 'utf-32';
-  // Without a byte-order mark: UTF-16 text that is mostly ASCII has a zero byte in each pair, always on the same side.
+  // The file has no byte-order mark, so detect UTF-16 by its zero bytes. In mostly ASCII text, each pair of bytes has a zero in the same
+  // position.
   if (bytes.length < 2 || bytes.length % 2 !== 0) return 'utf-8';
   let [even, odd] = [0, 0];
   for (let at = 0; at < bytes.length; at += 2) {

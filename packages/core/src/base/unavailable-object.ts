@@ -6,8 +6,8 @@ export function isArchived(error: unknown): boolean {
 }
 
 /**
- * Returns whether a working store refused to read one object, because it is archived, its encryption key is disabled, or a permission is
- * missing. The object may be intact, so it must not be treated as lost or be replaced.
+ * Returns whether the store responded, but refused to read one object. That happens if the object is archived, its encryption key is
+ * disabled, or a permission is missing. The object may be intact, so it must not be treated as lost or be replaced.
  */
 export function isUnavailable(error: unknown): error is EtcdOpsError {
   if (!isEtcdOpsError(error)) return false;

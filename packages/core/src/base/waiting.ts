@@ -10,13 +10,13 @@ interface Pacing {
 type Polling = Pacing & {
   /** Whether the command can be resumed, in which case the CANCELLED error says so. */
   isResumable?: boolean;
-  /** Whether to pause before the first call. That pause counts towards the timeout. */
+  /** Whether to pause before the first call. That pause is part of the timeout. */
   pausesFirst?: boolean;
 } & ({ timeoutMs: number; attemptsMax?: never } | { timeoutMs?: never; attemptsMax: number });
 
 /**
- * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined after the timeout. The last call is
- * made when the time is up, so a process that was suspended does not give up without checking.
+ * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined after the timeout. `probe` is
+ * always called once more after the timeout, so that a process that was suspended for the whole time still checks.
  * @throws what `probe` throws; EtcdOpsError CANCELLED.
  */
 export async function pollUntil<Value>(
@@ -27,7 +27,7 @@ export async function pollUntil<Value>(
   return value === false ? undefined : value;
 }
 
-/** Polls like `pollUntil`, and returns the last reading even if it is not the wanted one. */
+/** Polls like `pollUntil`, but after the timeout it returns the last value read instead of undefined. */
 export async function readUntil<Value>(
   read: () => Promise<Value> | Value,
   isWanted: (value: Value) => boolean,
@@ -72,7 +72,8 @@ export async function withTimeout<Value>(
 ): Promise<Value | undefined> {
   const { promise: late, resolve, reject } = Promise.withResolvers<undefined>();
   const onAbort = (): void => reject(cancelled(signal?.reason));
-  // A plain timer avoids creating an error for each cancelled sleep, which matters because a fleet waits hundreds of times a second.
+  // Use a plain timer instead of a cancellable sleep, which creates an error object each time it is cancelled. A fleet calls this function
+  // hundreds of times a second.
   const timer = clock ? undefined : setTimeout(resolve, Math.min(Math.max(timeoutMs, 0), SLEEP_MS_MAX), undefined);
   const sleeping = clock && new AbortController();
   clock?.sleep(timeoutMs, sleeping?.signal).then(() => resolve(undefined), reject);

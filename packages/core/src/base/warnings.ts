@@ -14,17 +14,22 @@ export type UnstoredChanges = {
   reason: string;
   /** The last captured revision, if it is known. */
   captured?: { timeline: number; revision: number };
-  /** The state directory or NATS that was unreachable. It is then unknown whether it contains a backlog. */
+  /**
+   * The state directory or NATS server that could not be reached. It is then unknown whether changes are still waiting there for upload.
+   */
   unreachable?: string;
-  /** When the daemon of that directory last ran. Anything that a daemon has recorded since then takes precedence. */
+  /** When the daemon of the unreachable state directory last ran. Any later report from a daemon takes precedence over this warning. */
   leftAt?: string;
   /** The latest revision that etcd is known to have reached, whether or not it was captured. */
   reached?: SeenRevision;
-  /** Whether capture is paused, in which case etcd may have changes that are not known. */
+  /** Whether capture is paused. If it is, etcd may have newer changes that etcd-ops has not seen. */
   isPaused?: boolean;
 };
 
-/** Where the backups end. `hosts` are the hosts whose daemons may have a backlog. A fleet's backlog is in its NATS. */
+/**
+ * The last revision in the backups. `hosts` are the hosts whose daemons may still have changes to upload. A fleet keeps such changes in
+ * NATS instead.
+ */
 type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: string[] };
 
 /** When a daemon or fleet last reported. */
@@ -76,8 +81,8 @@ const WITHOUT_LOG =
   'if this etcd was killed, its last writes are only in its write-ahead log, and are missing here. To include them, copy the whole `member` directory, and restore from `member/snap/db` in that copy. If etcd used a separate --wal-dir, copy that directory to `member/wal`.';
 
 /**
- * The English text of each warning. The Chinese texts are in `@etcd-ops/texts`. The ids and facts are sent over NATS, so they must never
- * change.
+ * The English text of each warning. The Chinese texts are in `@etcd-ops/texts`. The ids of warnings and the names of their parameters
+ * (`facts`) are sent over NATS, so they must never change.
  */
 const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
@@ -250,7 +255,10 @@ const TEXTS = {
 export type WarningId = keyof typeof TEXTS;
 export type WarningFacts<Id extends WarningId> = Parameters<(typeof TEXTS)[Id]>[0];
 
-/** A warning for the operator, identified by an id with facts. In JSON and in template strings, it is converted to its English text. */
+/**
+ * A warning for the operator. It consists of an id and named parameters (`facts`). In JSON and in template strings, it is converted to its
+ * English text.
+ */
 export class Warning<Id extends WarningId = WarningId> {
   readonly id: Id;
   readonly facts: WarningFacts<Id>;
@@ -286,7 +294,10 @@ export function newWarnings(warnings: readonly Warning[], known: readonly Warnin
   return warnings.filter((warning) => !keys.has(warningKey(warning)));
 }
 
-/** Identifies a warning, whatever the order of its facts. A fact that is undefined counts as absent. */
+/**
+ * Returns a string that identifies a warning by its id and parameters. The order of the parameters does not matter, and undefined
+ * parameters are ignored.
+ */
 function warningKey({ id, facts }: Warning): string {
   return JSON.stringify([id, facts], (_name, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -296,8 +307,8 @@ function warningKey({ id, facts }: Warning): string {
 }
 
 /**
- * Warnings in the form in which NATS messages and responses carry them: the English texts, and the id and facts of each, which the receiver
- * uses to translate.
+ * Warnings as they are sent in NATS messages and responses. Besides the English texts, they carry the id and parameters of each warning, so
+ * that the receiver can translate it.
  */
 export interface SentWarnings {
   warnings: string[];
@@ -310,8 +321,8 @@ export function sendWarnings(warnings: readonly Warning[]): SentWarnings {
 }
 
 /**
- * Renders the warnings of a response for a surface. Warnings from another version may have no id or an unknown id, and are then shown as
- * they were sent.
+ * Renders the warnings of a response for one kind of output (a `Surface`). A warning from another version of etcd-ops may have no id or an
+ * unknown id. Its text is then shown unchanged.
  */
 export function sentWarningsOn(say: Surface, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {

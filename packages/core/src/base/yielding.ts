@@ -21,8 +21,8 @@ export class Yielder {
   }
 
   /**
-   * Counts work, and returns true when it is time to await `turn`. It is for hot loops, where an await per step would cost more than the
-   * step.
+   * Records that `bytes` were processed, and returns true when the caller should await `turn` to yield to the event loop. Use it in hot
+   * loops, where an await in each iteration would cost more than the iteration.
    */
   due(bytes: number): boolean {
     this.#pending += bytes;
@@ -37,7 +37,7 @@ export class Yielder {
     this.throwIfCancelled();
   }
 
-  /** Counts work and yields to the event loop when it is time. */
+  /** Records that `bytes` were processed, and yields to the event loop once enough bytes have accumulated. */
   async tick(bytes: number): Promise<void> {
     if (this.due(bytes)) await this.turn();
   }

@@ -1,9 +1,15 @@
-/** The first documents are checked without zod's JIT, because compiling a schema costs as much as checking a few hundred of them. */
+/**
+ * The number of documents that are validated without zod's schema compiler (JIT). Compiling a schema costs as much as validating a few
+ * hundred documents.
+ */
 const INTERPRETED_MAX = 100;
 
 let documents = 0;
 
-/** Returns the options with which zod checks the next stored document or message. A short command then compiles no schema. */
+/**
+ * Returns zod's options for validating the next stored document or message. The options disable the schema compiler for the first
+ * documents, so a short command never pays for compiling.
+ */
 export function zodOptions(): { jitless: boolean } {
   return { jitless: ++documents <= INTERPRETED_MAX };
 }

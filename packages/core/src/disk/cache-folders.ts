@@ -8,7 +8,10 @@ const BLOCK_BYTES = 512;
 
 const registeredFolders = new Set<string>();
 
-/** Registers the cache in `directory`, so that its entries are evicted when a write of this process needs the space. Returns the folder of its entries. */
+/**
+ * Registers the cache in `directory`, and returns the folder that holds its entries. When this process runs short of disk space, it deletes
+ * entries of registered caches.
+ */
 export function registerCache(directory: string): string {
   const folder = join(resolve(directory), CACHE_FOLDER);
   registeredFolders.add(folder);
@@ -33,7 +36,7 @@ export function evictCaches(path: string, bytes: number): boolean {
         rmSync(entry, { recursive: true, force: true });
       }
     } catch {
-      // The cache was never created, or another process is emptying it.
+      // Ignore the error: either the cache was never created, or another process is emptying it.
     }
   }
   return freedBytes > 0;

@@ -4,7 +4,7 @@ import type { LocalizedText } from '../base/localized-text.ts';
 import { formatBytes } from '../base/remedy/format-bytes.ts';
 import { renderOn, type Remedy } from '../base/remedy/remedy.ts';
 
-/** Describes a write that does not fit in `path`. `advice` says how the user chooses another folder. */
+/** Builds the error details for a write that does not fit on the disk of `path`. `advice` tells the user how to choose another folder. */
 export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {
   const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isMemoryLimited, limit, crowdedBy } = shortage;
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);

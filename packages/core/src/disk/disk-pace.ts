@@ -7,27 +7,34 @@ import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 // sync waits behind all I/O that is already queued for the disk. So background work transfers one small piece at a time, and then pauses
 // ("rests") in proportion to the time that the piece took.
 //
-// The throttle belongs to the job, and not to a file or store, because throttled test restores and unthrottled recoveries run the same
-// code.
+// The throttle is attached to the running job, and not to a file or store. The reason is that test restores, which are throttled, share
+// their code with recoveries, which are not.
 
 const MIB = 1024 * 1024;
-/** The time that one piece should keep the disk busy: a quarter of etcd's heartbeat interval. */
+/** The target time for which writing one piece keeps the disk busy. It is a quarter of etcd's heartbeat interval. */
 const PIECE_MS = 25;
-/** The smallest piece, which is the amount that callers write at a time. */
+/** The smallest piece of data between two syncs. It equals the size of one write by the callers. */
 export const PIECE_BYTES_MIN = MIB;
 /**
- * The largest piece. A cloud volume slows down abruptly when its burst ends, and even at 30 MB/s this takes well below an election timeout.
+ * The largest piece of data between two syncs. A cloud volume slows down abruptly when its burst credits run out. Even at 30 MB/s, a piece
+ * of this size takes much less than etcd's election timeout.
  */
 const PIECE_BYTES_MAX = 8 * MIB;
-/** Pieces grow slowly, because a sync also looks fast when the kernel has just flushed the data by itself. */
+/**
+ * The largest factor by which a piece may exceed the previous one. Growth is slow because one fast sync does not prove a fast disk: the
+ * kernel may have just flushed the data by itself.
+ */
 const PIECE_GROWTH_MAX = 1.25;
 /** The pause for each millisecond of I/O. With this ratio, a job uses 40 % of a slow disk's time. */
 const REST_RATIO = 1.5;
-/** The time that a 400 MB/s disk would need for a piece causes no pause, so faster disks run at full speed. */
+/** The speed (400 MB/s) from which a disk is not throttled. Only the time that a transfer takes beyond this speed causes a pause. */
 const FAST_BYTES_PER_MS = 400_000;
 /** The longest pause. Pauses cannot be aborted, so this is also the longest delay of a cancellation. */
 const REST_MS_MAX = 500;
-/** The duration of a smaller transfer is mostly latency, and says nothing about the load on the disk. */
+/**
+ * The smallest transfer whose duration is used for throttling. The duration of a smaller transfer is mostly latency, and says nothing about
+ * the load on the disk.
+ */
 export const TRANSFER_BYTES_MIN = 128 * 1024;
 /** After this many consecutive bytes have come from the page cache, a job assumes that its files are cached. */
 const CACHED_BYTES_MIN = 4 * MIB;
@@ -61,7 +68,7 @@ export class DiskPace {
     return this.isHurried() ? PIECE_BYTES_MAX : this.#pieceBytes;
   }
 
-  /** How much may be read at once. Linux follows a large read from the disk with a read-ahead of megabytes. */
+  /** The most bytes to read at once. Reads are limited because Linux follows a large read from the disk with megabytes of read-ahead. */
   get readBytes(): number {
     return this.#isReadingDisk ? TRANSFER_BYTES_MIN : PIECE_BYTES_MIN;
   }
@@ -102,7 +109,7 @@ export class DiskPace {
     await this.#clock.sleep(untilMs - nowMs);
   }
 
-  /** Runs one transfer. A job's transfers run one at a time, so that its pieces do not pile up in the disk's queue. */
+  /** Runs one read or sync. A job runs only one of these at a time, so that its I/O does not pile up in the disk's queue. */
   #transfer<Result>(start: () => Promise<Result>, bytes: number): Promise<{ result: Result; ms: number }> {
     const transfer = this.#turn.then(async () => {
       const beganMs = monotonicMs(this.#clock);

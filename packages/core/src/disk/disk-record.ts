@@ -20,7 +20,7 @@ export interface MemberFolders extends EtcdFolders {
 export interface DiskRecord {
   /** The members on this host. The list is empty if there are none, and absent if `init` could not find out. */
   members?: MemberFolders[] | undefined;
-  /** The kubelet's setting of that name. */
+  /** The kubelet's `evictionHard` setting: the thresholds at which it evicts pods. */
   evictionHard?: Record<string, string> | undefined;
   /** The path of the API server's EncryptionConfiguration. */
   encryptionConfig?: string | undefined;

@@ -22,8 +22,8 @@ import type { Purpose } from './work-purpose.ts';
 
 const MIB = 1024 * 1024;
 /**
- * The default reserve is this share of the disk, up to etcd's default quota. Backups leave it free for etcd's WAL and for a
- * defragmentation.
+ * The default size of the reserved disk space, as a share of the disk. The size is capped at etcd's default quota. Backups leave this space
+ * free for etcd's WAL and for a defragmentation.
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
@@ -32,9 +32,15 @@ const WAL_SPACE = { bytes: 64 * MIB, shareMax: 0.125 };
 const SHARE_OF_FREE = 0.1;
 /** On a disk that etcd does not use, this much stays free for a daemon's NATS and for small records. */
 const MARGIN_BYTES = 16 * MIB;
-/** Files in a tmpfs may use this share of the free memory. They are charged to no process, so the kernel would kill others for them. */
+/**
+ * Files in a tmpfs may use this share of the free memory. The limit is needed because tmpfs files count against no process, so the kernel
+ * would kill unrelated processes when memory runs out.
+ */
 const SHARE_OF_MEMORY = 0.5;
-/** If only this much of the reserve is left, another program is filling the disk. */
+/**
+ * The threshold at which a disk is critically full. If no more than this much of the reserved disk space is left, another program is
+ * filling the disk.
+ */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 
@@ -53,13 +59,13 @@ export interface Write {
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
   /**
-   * Measures the existing files that share one limit with this write. It reads directories, so it is called only if the write would use the
-   * reserve, or goes to a tmpfs.
+   * Returns the size of the existing files that count against the same limit as this write. Measuring reads directories, so it is done only
+   * if the write would use the reserved disk space, or goes to a tmpfs.
    */
   heldBytes: () => number;
 }
 
-/** Describes a rejected write. All sizes include the existing files that share its limit. */
+/** Describes a write that was rejected for lack of space. All sizes include the existing files that count against the same limit. */
 export interface Shortage extends FreeSpace {
   neededBytes: number;
   usableBytes: number;
@@ -81,8 +87,8 @@ export async function readFreeSpace(directory: string): Promise<FreeSpace> {
 }
 
 /**
- * Adds the size of the reserve to a disk's measurements. The reserve covers at least two WAL files, or one WAL file when writing a
- * snapshot, which is deleted soon.
+ * Adds the size of the reserved disk space to a disk's measurements. The reserved space is at least two WAL files. When a snapshot is
+ * written it is at least one WAL file, because the snapshot is deleted soon.
  */
 export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
@@ -106,7 +112,7 @@ export function isCriticallyFull({ freeBytes, reserveBytes }: FreeSpace): boolea
   return freeBytes <= Math.min(reserveBytes * CRITICAL.share, CRITICAL.bytesMax);
 }
 
-/** Evicts cache entries if a write of `bytes` would use the reserve, and returns the free space after that. */
+/** Deletes cache entries if a write of `bytes` would use the reserved disk space. Returns the free space that is then available. */
 export async function freeUpSpace(directory: string, bytes: number): Promise<FreeSpace> {
   const space = await readFreeSpace(directory);
   return evictCaches(directory, bytes + space.reserveBytes - space.freeBytes) ? await readFreeSpace(directory) : space;
@@ -129,7 +135,7 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const leftBytes = space.freeBytes - reserveBytes - bytes;
   if (leftBytes >= 0 && !usesMemory) return { leftBytes };
 
-  // Count the existing files that share this limit as free space, so that the limit stays the same while they grow.
+  // Add the existing files under the same limit back to the free space. Otherwise the limit would shrink as those files grow.
   const heldBytes = write.heldBytes();
   const freeBytes = space.freeBytes + heldBytes;
   const neededBytes = bytes + heldBytes;
@@ -145,12 +151,12 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   };
 }
 
-/** Returns how much a write may use inside the default reserve. */
+/** Returns how many bytes of the reserved disk space a write may use, if the reserve has its default size. */
 function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): number {
   const { freeBytes } = space;
   const tenth = freeBytes * SHARE_OF_FREE;
   const aboveTwoWalFiles = freeBytes - 2 * walSpaceBytes(space, folder);
-  // If no WAL file fits even without these files, rejecting the write would not help etcd.
+  // If the disk has no space for a WAL file even without the temporary files, rejecting the write would not help etcd.
   const forTemporaryFiles = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
   const byKind = kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : forTemporaryFiles;
   const forRecovery = purpose === 'routine' ? 0 : aboveTwoWalFiles;
@@ -159,8 +165,8 @@ function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): nu
 }
 
 /**
- * Reads the size of the reserve from its environment variable. It is a setting of the host, so all stores and spools of the process share
- * it.
+ * Reads the size of the reserved disk space from its environment variable. The size is a setting of the host, so it applies to all local
+ * stores and spool directories of the process.
  */
 export function configuredReserve(): number | undefined {
   // oxlint-disable-next-line node/no-process-env -- stores are opened from specs, which travel between hosts

@@ -1,5 +1,6 @@
-// Determines which disks of this host etcd uses. The answer "no" turns safeguards off, so it is given only with complete information:
-// either this process can see all other processes, or `init` has recorded etcd's directories and etcd still uses them.
+// Determines which disks of this host etcd uses. If etcd does not use a disk, the safeguards for that disk are turned off. So that answer
+// requires complete information: either this process can see all other processes, or `init` has recorded etcd's directories and etcd still
+// uses them.
 import { statSync } from 'node:fs';
 import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
@@ -18,7 +19,7 @@ import {
 
 /** The data directories of k3s, of RKE2, and of kubeadm and the distributions' packages. */
 export const USUAL_DATA_DIRS = ['/var/lib/rancher/k3s/server/db', '/var/lib/rancher/rke2/server/db', '/var/lib/etcd'];
-/** How long a survey is cached, because reading /proc/locks blocks for some milliseconds. */
+/** How long the result of inspecting the disks (a `Survey`) is cached. Reading /proc/locks blocks for some milliseconds. */
 const SURVEY_MS = 60_000;
 
 type Answer = 'yes' | 'no' | 'unknown';
@@ -42,13 +43,16 @@ interface Survey {
 let recordPath: string | undefined;
 let latestSurvey: Survey | undefined;
 
-/** Makes this process use the disk record that `init` has written next to a settings file. */
+/** Makes this process use the record of etcd's directories, which `init` writes next to the settings file. */
 export function followDiskRecord(configPath: string | undefined): void {
   recordPath = configPath && diskRecordPath(configPath);
   if (latestSurvey !== undefined) latestSurvey.atMs = -Infinity;
 }
 
-/** Returns the disk record of `init`. It is read each time, so that a running daemon picks up the result of running `init` again. */
+/**
+ * Returns the record of etcd's directories that `init` wrote. The file is read on each call, so that a running daemon notices when `init`
+ * is run again.
+ */
 export function currentDiskRecord(): DiskRecord {
   return recordPath === undefined ? {} : readDiskRecord(recordPath);
 }
@@ -77,8 +81,8 @@ export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
 }
 
 /**
- * Compares a file system with the file systems of etcd. `partsOf` maps a device to the parts that they must not share, or to undefined if
- * those are unknown.
+ * Returns whether a file system shares storage with a file system of etcd. `partsOf` maps a device to the storage to compare, such as its
+ * physical disks, or to undefined if that storage is unknown.
  */
 function compareWithEtcd(
   own: FileSystem | undefined,
@@ -95,7 +99,10 @@ function compareWithEtcd(
   return survey.isComplete && survey.possible.every((other) => overlaps(other) === false) ? 'no' : 'unknown';
 }
 
-/** Returns whether etcd still uses the recorded directories. After a move to another disk, a copy may remain, but it has no lock. */
+/**
+ * Returns whether etcd still uses the recorded directories, by checking for its file locks. The directories may still exist after etcd has
+ * moved to another disk, but they are then not locked.
+ */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;
   const [data, wal] = [dataDir, walDir].map((path) => mountAt(resolveLinks(path), mounts)?.device);

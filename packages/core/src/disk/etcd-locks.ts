@@ -20,7 +20,10 @@ export interface EtcdLocks {
   possibleDatabases: string[] | undefined;
   /** All devices that may contain the WAL of a running etcd. */
   possibleWals: string[];
-  /** The devices that have as many locks as a WAL has, although another program may hold those locks. */
+  /**
+   * The devices that probably contain a WAL, because they have as many locked files as a WAL needs. Another program could hold those locks,
+   * though.
+   */
   likelyWals: string[];
 }
 

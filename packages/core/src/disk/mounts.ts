@@ -1,9 +1,11 @@
-// Reads the mounted file systems from Linux's /proc and /sys. This needs no permission for their directories, and never blocks on a hanging
-// network share.
+// Reads the mounted file systems from Linux's /proc and /sys. This needs no access to the mounted directories, and never blocks on a
+// hanging network share.
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/** File system types that are stacked on other file systems or on a pool of disks, which their device number does not reveal. */
+/**
+ * File system types that are built on other file systems or on a pool of disks. Their device number does not reveal the underlying disks.
+ */
 const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
 /** The maximum number of symbolic links to follow, which stops a loop of links. */
 const LINKS_MAX = 8;
@@ -55,8 +57,8 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /**
- * Finds the mount that contains a path, which must have no symbolic links. A mount hides the mounts that its parent has below the same
- * point.
+ * Finds the mount that contains a path. The path must have no symbolic links. Mounts that are hidden by a later mount over one of their
+ * parent directories are ignored.
  */
 export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
   const around = mounts

@@ -1,6 +1,6 @@
 /**
- * Lets the jobs of a pod share its volume and its memory. How much a job needs is known only while it runs. So a job that fails because of
- * other jobs releases its files and memory, waits for those jobs, and restarts. A job never waits while it uses space, so jobs cannot
+ * Lets the jobs of a pod share the pod's volume and memory. How much a job needs is known only while it runs. If a job fails because other
+ * jobs use the space, it releases its files and memory, waits for those jobs, and restarts. A waiting job holds no space, so jobs cannot
  * deadlock.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -25,7 +25,8 @@ const activeJobs = new Set<PodJob>();
 let retryingJob: PodJob | undefined;
 
 /**
- * Records that the calling job uses disk space or memory until it ends. If there is no job, the record lasts until the result is disposed.
+ * Records that the calling job uses disk space or memory, until the job ends. If the caller is not in a job, the record lasts until the
+ * returned object is disposed.
  */
 export function markJobActive(): { job: PodJob } & Disposable {
   const running = currentJob.getStore();
@@ -65,7 +66,7 @@ export async function runAsPodJob<Result>(
 
 /**
  * Waits until the currently active jobs have ended and no other job is retrying. Jobs that start later are not awaited, because a busy
- * service always has some.
+ * service always has a running job, and the wait would never end.
  */
 async function awaitTurn(job: PodJob, signal: AbortSignal): Promise<void> {
   const others = otherActiveJobs(job);

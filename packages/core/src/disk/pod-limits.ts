@@ -6,17 +6,20 @@ import { resolve, sep } from 'node:path';
 import { allocatedBytes } from './cache-folders.ts';
 import type { LocalizedText } from '../base/localized-text.ts';
 
-/** This much of a volume stays free for small files, and for worker threads, which report their writes afterwards. */
+/**
+ * This much of a volume is kept free. The margin covers small files, and writes by worker threads, which are counted only after they
+ * happen.
+ */
 const MARGIN = { share: 0.05, bytesMax: 256 * 2 ** 20 };
 
 export interface PodLimit {
   bytes: number;
-  /** Names the chart value that raises the limit. */
+  /** The remedy for the user, which names the Helm chart value that raises the limit. */
   advice: LocalizedText;
 }
 
 export interface PodLimits {
-  /** No other service writes to this folder. */
+  /** The pod's size-limited volume. No other service writes to its folder. */
   volume: PodLimit & { folder: string };
   memory?: PodLimit | undefined;
 }

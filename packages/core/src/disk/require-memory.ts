@@ -6,11 +6,15 @@ import { markJobActive, otherActiveJobs } from './pod-jobs.ts';
 
 /** In-memory tables may fill this share of the memory limit. The rest is for allocations that are not checked. */
 const USABLE_SHARE = 0.9;
-/** A table below this size is not checked, so that it does not fail because of another job's large table. */
+/**
+ * The smallest table that is checked. Smaller tables are always allowed, so that a small job does not fail because another job has a large
+ * table.
+ */
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
 /**
- * Checks that an in-memory table that grows with the number of keys can grow by `bytes`. `heldBytes` is the table's current size.
+ * Checks that there is enough memory to enlarge an in-memory table, such as an index of all keys, by `bytes`. `heldBytes` is the table's
+ * current size.
  * @throws EtcdOpsError MEMORY_FULL if the pod is close to its memory limit.
  */
 export function requireMemory(bytes: number, heldBytes: number): void {

@@ -15,12 +15,15 @@ const MARKER = 'etcd-ops-compact.json';
 const POLL_MS = 100;
 const HEARTBEAT_MS = 30_000;
 /**
- * A temporary directory counts as abandoned after this time without a heartbeat. This applies if its process is not visible from here,
- * because it runs on another host or in another container on the same volume.
+ * A temporary directory is considered abandoned after this time without a heartbeat. The heartbeat is used only if the owning process
+ * cannot be checked directly, because it runs on another host or in another container on the same volume.
  */
 const SILENT_MS_MAX = 60 * 60_000;
 
-/** The parent of this process's newest temporary directory. Error messages use it, because a failed write does not report its file. */
+/**
+ * The parent of this process's newest temporary directory. "Disk full" messages name this directory, because the error of a failed write
+ * does not include a path.
+ */
 let lastRoot: string | undefined;
 
 /** Identifies the process that uses a temporary directory. Pids are comparable only within one PID namespace and boot. */
@@ -78,7 +81,7 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
     watch: (signal, work) => abortWhenFull(guard, signal, work),
     async [Symbol.asyncDispose]() {
       heartbeat[Symbol.dispose]();
-      // The guard is disposed of last, so that the files count for this job until they are deleted.
+      // Dispose of the space guard last, so that the files count against this job's disk space until they are deleted.
       using _guard = guard === outerGuard ? undefined : guard;
       await rm(path, { recursive: true, force: true });
     },
@@ -106,7 +109,10 @@ async function abortWhenFull<Result>(
   }
 }
 
-/** Adds the directory and a remedy to the error if the disk for a command's temporary files is full. Returns other errors unchanged. */
+/**
+ * If the error means that the disk for a command's temporary files is full, adds the directory and a remedy to it. Returns other errors
+ * unchanged.
+ */
 export function explainFullDisk(error: unknown): unknown {
   const systemFolder = resolve(systemFolderFor('databases'));
   const isScratchFailure =
@@ -155,7 +161,7 @@ async function isLeftBehind(path: string): Promise<boolean> {
     if (place === placeOfPids() && place !== '' && pid !== undefined) return processStart(pid) !== start;
     return (await stat(marker)).mtimeMs < Date.now() - SILENT_MS_MAX;
   } catch {
-    // A directory without a marker belongs to a process that was killed right after it started, or that is writing its marker now.
+    // The directory has no marker file. Either its process was killed right after creating it, or that process is writing the marker now.
     const made = await stat(path).catch(() => undefined);
     return made !== undefined && made.mtimeMs < Date.now() - SILENT_MS_MAX;
   }

@@ -2,7 +2,9 @@ import { join } from 'node:path';
 import { systemFolderFor } from './temporary-folder.ts';
 
 const PREFIXES = { password: 'etcd-ops-secret-', init: 'etcd-ops-init-' };
-/** `mkdtemp` appends six characters. */
+/**
+ * Matches the path of a file in a directory for secrets. The directory's name is a prefix plus the six characters that `mkdtemp` appends.
+ */
 const FILE_IN_FOLDER = new RegExp(`/(?:${Object.values(PREFIXES).join('|')})\\w{6}/[^/]+$`);
 
 /** Returns the `mkdtemp` prefix for a directory in which a command keeps the secrets that the user typed, until the command exits. */

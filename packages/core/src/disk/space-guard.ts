@@ -1,7 +1,8 @@
 /**
  * Limits the disk space of temporary files. Each temporary directory and each file in the spool has a `SpaceGuard` for as long as it
- * exists. The classes that write large files also write data directories, which have no guard, so they look up a path's guard when they
- * open the file. They check with the guard before each write, because a fast disk can fill up between two polls.
+ * exists. The classes that write large files look up the guard by path when they open a file. They find none when they write a data
+ * directory, which is not limited. They check with the guard before each write, because a fast disk could fill up between two periodic
+ * checks.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -15,8 +16,8 @@ import { systemFolderFor } from './temporary-folder.ts';
 import { currentPurpose, type Purpose } from './work-purpose.ts';
 
 /**
- * The prefix of temporary directories. It is the same in all releases, so that each release deletes what a killed process of another has
- * left.
+ * The name prefix of temporary directories. It must stay the same in all releases, so that any release can delete the directories that a
+ * killed process of another release left behind.
  */
 export const SCRATCH_PREFIX = 'compact-';
 /** The free space is measured again only after this many bytes, because a measurement takes a round trip on a network disk. */
@@ -42,7 +43,7 @@ export class SpaceGuard implements Disposable {
   /** The bytes that `expect` has reserved, and that are not written yet. */
   #promisedBytes = 0;
 
-  /** Guards a file, or all files below a folder, for the purpose of the calling job. */
+  /** Guards a file, or all files below a folder. The limit depends on the calling job's `Purpose` (routine work, repair or restore). */
   constructor(path: string, refuse: (shortage: Shortage) => EtcdOpsError, kind: 'scratch' | 'snapshot' = 'scratch') {
     this.#path = resolve(path);
     this.#refuse = refuse;
@@ -135,8 +136,8 @@ interface VolumeUsage {
 }
 
 /**
- * Determines why a write in a pod is rejected. If the job would fit without the other jobs, `crowdedBy` is set, so that the job restarts
- * later.
+ * Determines why a write in a pod is rejected. If the job would fit once the pod's other jobs have ended, `crowdedBy` is set. The job then
+ * restarts later instead of failing.
  */
 function shortageInPod(
   limit: PodLimit,

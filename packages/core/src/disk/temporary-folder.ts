@@ -18,7 +18,8 @@ export interface TemporaryFolderSetting {
 const folderSettings = new Set<TemporaryFolderSetting>();
 
 /**
- * Sets the temporary directory until the result is disposed. The newest setting wins, such as that of a service that runs within a command.
+ * Sets the temporary directory until the returned object is disposed. If several settings are active, the newest one applies. That happens
+ * when a service runs inside a command.
  */
 export function useTemporaryFolder(setting: TemporaryFolderSetting): Disposable {
   folderSettings.add(setting);
@@ -34,8 +35,9 @@ export function temporaryFolder(): string {
 }
 
 /**
- * Returns the system's temporary directory. Secrets and other small files may go to an in-memory file system. Databases go there only if
- * TMPDIR points there and the host has memory to spare, or if there is no other location.
+ * Returns the system's temporary directory for the given content. Secrets and other small files may go to an in-memory file system.
+ * Databases go to an in-memory file system in only two cases: TMPDIR points to it and the host has memory to spare, or there is no other
+ * location.
  */
 export function systemFolderFor(content: 'databases' | 'small files'): string {
   const folder = tmpdir();

@@ -18,11 +18,12 @@ export async function tryClone(source: string, target: string): Promise<boolean>
   try {
     await copyFile(source, target, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE_FORCE);
   } catch {
-    // Node removes a target that it has created. Whatever the cause, the fallback to a plain copy either succeeds or gives a better error.
+    // No cleanup is needed, because Node removes a target that it created. The error is ignored, because the caller's plain copy will
+    // either succeed or give a better error.
     return false;
   }
   try {
-    // The clone has the mode of its source.
+    // Set the mode explicitly, because a clone inherits the mode of its source.
     await chmod(target, 0o600);
     return true;
   } catch {

@@ -5,10 +5,13 @@ import { extname } from 'node:path';
 import { cancelled } from '../base/clock.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
-/** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
+/** The script of the worker threads. It has the same extension as this file: JavaScript in the bundle, and TypeScript in the sources. */
 const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
 
-/** Below this size, starting threads (30 ms of CPU each) costs more than it saves. */
+/**
+ * The smallest file that is copied on worker threads. For a smaller file, starting the threads (30 ms of CPU each) costs more than it
+ * saves.
+ */
 export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 
 export interface CopyBesideOptions {
@@ -62,11 +65,12 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   const start = (): Promise<void> => runThread().catch(fail);
   const cores = availableParallelism();
   const threads = [start()];
-  // With two cores, delay the second thread until the caller is idle. An extra thread would spin on the file's lock while the lock's holder
-  // is waiting for a core.
+  // With only two cores, delay the second thread until the caller is idle. Otherwise one thread could hold the file's lock while it waits
+  // for a core, and the other would waste CPU spinning on that lock.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
   const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
-  // File systems let only one thread write to a file at a time. In the meantime, a second thread can read and calculate checksums.
+  // A second thread helps, although file systems let only one thread write to a file at a time. It reads and calculates checksums while the
+  // first thread writes.
   if (cores > 1 && isWorthIt) threads.push(start());
   await Promise.all(threads);
   if (failures.length > 0) throw failures[0];

@@ -3,11 +3,11 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { crc32 } from '../base/crc32.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
-/** Chunks are small enough to stay in the CPU cache between the read and the write. */
+/** The size of one read. It is small enough for the data to stay in the CPU cache until it is written. */
 const CHUNK_BYTES = 256 * 1024;
 /**
- * The size of one write, the same as in the kernel's own copy. For larger writes, Linux allocates larger blocks of memory, which a virtual
- * machine must often first get back from its host. That doubles the time.
+ * The size of one write, the same as in the kernel's own file copy. Larger writes take twice as long in a virtual machine: Linux allocates
+ * larger blocks of memory for them, and must often first get those blocks back from the host.
  */
 const WRITE_BYTES = 64 * 1024;
 

@@ -87,7 +87,7 @@ export async function* readAhead(
   };
   const readAt = (turn: number): Promise<Buffer> => {
     const reading = read(buffers[turn % bufferCount]!);
-    // Avoids an unhandled rejection: the error is thrown at the await, but may occur earlier.
+    // Avoid an unhandled rejection if the read fails before it is awaited. The later await still throws the error.
     reading.catch(() => undefined);
     return reading;
   };
@@ -116,8 +116,8 @@ export async function* readFileAhead(
 }
 
 /**
- * Appends chunks to a file with one write in flight, so that the caller hashes one chunk while the other is written. With `syncBehind`,
- * data is also synced in the meantime, which leaves little for a final sync.
+ * Appends chunks to a file in the background, so that the caller can hash the next chunk while the previous one is written. With
+ * `syncBehind`, the file is also synced in the background, so the final sync is short.
  */
 export class WriteBehind implements AsyncDisposable {
   readonly #room: SpaceGuard | undefined;
@@ -140,7 +140,10 @@ export class WriteBehind implements AsyncDisposable {
     return this.#position;
   }
 
-  /** Queues chunks, and resolves when the previous chunks are written. The given chunks must not change until the call after the next. */
+  /**
+   * Queues chunks for writing, and resolves when the chunks of the previous call are written. The caller must not modify these chunks until
+   * it has called `write` twice more.
+   */
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
     await this.#syncing?.reached(this.#position);

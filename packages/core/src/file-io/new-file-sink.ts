@@ -4,8 +4,11 @@ import { WriteBehind } from './copy-with-hash.ts';
 import { isSyncedBehind } from './sync-behind.ts';
 
 /**
- * Creates a private temporary file, and returns a stream that writes it within its disk space limit and its job's I/O throttle. The file is
- * created before the stream, so it cannot appear after the caller of a failed `pipeline` has cleaned up.
+ * Creates a temporary file that only its owner can read, and returns a stream that writes to the file. The stream respects the disk space
+ * limit and the job's I/O throttle.
+ *
+ * The file is created first, before the stream is returned. Otherwise the stream could create the file late, after `pipeline` has failed
+ * and the caller has cleaned up, and the file would be left behind.
  */
 export async function newFileSink(path: string, options: { highWaterMark?: number } = {}): Promise<Writable> {
   const file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });

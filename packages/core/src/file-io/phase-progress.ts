@@ -8,7 +8,9 @@ export interface PhaseProgressOptions {
   settle?: (() => Promise<void>) | undefined;
 }
 
-/** Work between two yields, and so roughly the limit of unwritten data. */
+/**
+ * The number of bytes processed between two yields to the event loop. It is also roughly the most data that can be waiting to be written.
+ */
 const BYTES_BETWEEN = 2 * 1024 * 1024;
 
 /** Tracks one phase of a long CPU-bound job, such as a compaction. Every 2 MiB, it reports progress and yields to the event loop. */
@@ -29,7 +31,7 @@ export class PhaseProgress {
     this.#onBytes?.(0);
   }
 
-  /** Counts work; returns true when it is time to await `turn`. */
+  /** Records that `bytes` were processed. Returns true when the caller should await `turn` to yield to the event loop. */
   due(bytes: number): boolean {
     this.#done += bytes;
     return this.#yielder.due(bytes);

@@ -2,12 +2,15 @@ import type { FileHandle } from 'node:fs/promises';
 import { currentPace, paceFor, PIECE_BYTES_MIN, type DiskPace } from '../disk/disk-pace.ts';
 import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
 
-/** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
+/**
+ * The number of bytes written between two syncs. A larger amount would delay the following writes, and a smaller amount would cause more
+ * file system commits.
+ */
 const SYNC_BYTES = 32 * 1024 * 1024;
-/** If the disk is fast enough for pieces of this size, a throttled job keeps writing during a sync. */
+/** A throttled job keeps writing during a sync only if the disk is fast enough for the throttle to allow pieces of this size. */
 const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 
-/** Syncs a file in pieces while it is being written, which leaves little for the final sync. It respects the job's I/O throttle. */
+/** Syncs a file repeatedly while it is being written, so that the final sync is short. It respects the job's I/O throttle. */
 export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
   readonly #pace: DiskPace | undefined;
@@ -40,7 +43,8 @@ export class SyncBehind implements AsyncDisposable {
         this.#failure ??= error instanceof Error ? error : new Error(String(error));
       },
     );
-    // On a slow disk, wait for the sync, because it would also flush whatever is written while it starts.
+    // On a slow disk, stop writing until the sync ends. Otherwise the sync would also flush data that is written while it starts, and would
+    // take too long.
     if (pace !== undefined && pace.pieceBytes < OVERLAP_BYTES_MIN) await this.#syncing;
   }
 
@@ -50,8 +54,8 @@ export class SyncBehind implements AsyncDisposable {
   }
 
   /**
-   * Throws if any sync failed. The system reports a failed delayed write only once, and may report it to a background sync instead of the
-   * final sync.
+   * Throws if any background sync failed. This check is needed because the kernel reports a failed write only once, so the final sync may
+   * succeed although data was lost.
    */
   async finish(): Promise<void> {
     await this.#syncing;

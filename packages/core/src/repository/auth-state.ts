@@ -4,8 +4,8 @@ import type { FullEntry, Inventory } from './inventory.ts';
 import type { WriterRecord } from './writers/writer-record.ts';
 
 /**
- * The state of etcd's users, roles and passwords, which only full snapshots contain. `auth enable` does not increase the auth revision
- * (etcd server/auth/store.go, AuthEnable), so both fields must be compared. An absent field is unknown.
+ * Identifies the state of etcd's users, roles and passwords, which only full snapshots contain. Both fields must be compared, because `auth
+ * enable` does not increase the auth revision (etcd server/auth/store.go, AuthEnable). An absent field is unknown.
  */
 export interface AuthState {
   authRevision?: number | undefined;
@@ -28,9 +28,9 @@ export function authDiffers(left: AuthState, right: AuthState): boolean {
 }
 
 /**
- * Returns the time at which the cluster had the users in a full snapshot, and whether auth was enabled. Normally this is the snapshot's
- * creation time. There are two exceptions: a snapshot that was built from older backups (`compact`) has the users of those backups, and a
- * snapshot file (`file`) may have been copied after it was taken.
+ * Returns the time from which a full snapshot's etcd users and roles date, and whether auth was enabled. Normally that time is when the
+ * snapshot was created. There are two exceptions. A snapshot that was built from older backups (`compact`) has the users of those backups.
+ * A snapshot file (`file`) may have been copied long after it was taken.
  */
 export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManifest): RestoredUsers {
   const asOf = cause === 'compact' || cause === 'file' ? authSeenAt : createdAt;

@@ -22,8 +22,8 @@ export interface NewestOpens {
 }
 
 /**
- * Checks whether the given identities (private keys) can decrypt the newest backup. It reads only the headers of the full snapshot and of
- * the first and last delta after it, because all other deltas were encrypted between those two.
+ * Checks whether the given identities (private keys) can decrypt the newest backup. It reads only the headers of the full snapshot, and of
+ * the first and last delta after it. The other deltas were written between those two, and are assumed to use the same keys.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED. A damaged header is reported in `reason`, not thrown.
  */
 export async function canOpenNewest(

@@ -35,11 +35,16 @@ interface Sample {
   compactRevision: number;
   databaseBytes: number;
   quotaBytes: number | undefined;
-  /** Whether more samples were taken after this one. It is false for a full snapshot from a version of etcd-ops that took no samples. */
+  /**
+   * Whether the member was sampled again after this sample. It is false for a full snapshot from a version of etcd-ops that took no
+   * samples.
+   */
   isFollowed: boolean;
 }
 
-/** Caches the listed facts records for each inventory, so that a plan and its restore use the same records. */
+/**
+ * Caches the list of facts records (periodic samples of a member) for each inventory, so that a plan and its restore use the same records.
+ */
 const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
 
 /**
@@ -88,7 +93,10 @@ interface FactsFolder {
   signal?: AbortSignal | undefined;
 }
 
-/** Lists the facts records of a timeline that begin at `from` or later, up to the first record that begins after `to`. */
+/**
+ * Lists the facts records (periodic samples of a member) of a timeline. The list starts at revision `from`, and ends with the first record
+ * that begins after `to`.
+ */
 export async function listFacts(
   store: ObjectStore,
   { cluster, timeline, signal }: FactsFolder,
@@ -108,7 +116,7 @@ export async function listFacts(
 
 /**
  * Lists the facts records around a revision. A store cannot list backwards, so the listing begins two full snapshots before the revision.
- * It starts from the beginning only if that range has no record.
+ * If that range has no record, the whole timeline is listed.
  */
 async function listAround(
   store: ObjectStore,

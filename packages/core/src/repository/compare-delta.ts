@@ -31,8 +31,8 @@ const DAMAGE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'LIMIT_
 
 /**
  * Compares a delta with the object that is stored under its key. Two encrypted deltas count as having the same rows if their cluster,
- * timeline, first and last revision, and the digest of the last revision are equal. A watch that resumes after a delta relies on the same
- * fields.
+ * timeline, first and last revision, and the digest of the last revision are equal. Capture checks the same fields when it resumes after a
+ * delta.
  * @throws EtcdOpsError of the store, CANCELLED.
  */
 export async function compareStoredDelta(

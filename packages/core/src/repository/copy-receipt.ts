@@ -24,8 +24,8 @@ const receiptSchema = lazily(() =>
     /** Everything that was uploaded before this time has been copied. */
     startedAt: timeField(),
     /**
-     * Always written empty. Version 0.7 requires the field, and deletes a listed pin from the secondary store once the source no longer has
-     * that pin.
+     * This list is always written empty, and exists because version 0.7 requires it. That version deletes each listed pin from the
+     * secondary store once the source store no longer has the pin.
      */
     pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
     /** Set if the secondary store has been promoted to a primary store. */
@@ -37,8 +37,8 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 const RECEIPT = recordKind('receipt', receiptSchema);
 
 /**
- * Returns the key of the source's receipt for a copy destination. Without `destination`, it returns the key of the receipt that the
- * secondary store keeps.
+ * Returns the object key of a copy receipt. With `destination`, it is the receipt that the source store keeps for that destination. Without
+ * it, it is the receipt that the secondary store keeps.
  */
 export function receiptKey(cluster: string, destination?: string): string {
   return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;
@@ -68,7 +68,7 @@ export async function readReplicaReceipt(
   cluster: string,
   signal?: AbortSignal,
 ): Promise<CopyReceipt | undefined> {
-  // The credentials may be limited to the folder of another cluster.
+  // Tolerate a denied read, because the credentials may be limited to the folder of another cluster.
   const receipt = await readReceipt(store, receiptKey(cluster), signal).catch((error: unknown) => {
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
     return undefined;

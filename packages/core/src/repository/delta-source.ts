@@ -7,7 +7,9 @@ import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../formats/del
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 
-/** Opening an encrypted delta with range requests reads up to three chunks of 64 KiB, so a smaller delta is downloaded whole. */
+/**
+ * Encrypted deltas up to this size are downloaded whole. Opening one with range requests would read up to three chunks of 64 KiB anyway.
+ */
 const OPENED_BYTES = 192 * 1024;
 
 export interface OpenDeltaOptions {
@@ -87,7 +89,10 @@ export interface DeltaEnd {
   timeline: number;
   firstRevision: number;
   lastRevision: number;
-  /** The RevisionDigest of the rows of `lastRevision`. In an encrypted delta it is sealed, so compare it with `digestFits`. */
+  /**
+   * The RevisionDigest of the rows of `lastRevision`. In an encrypted delta it is hashed again with scrypt, so compare it with
+   * `digestFits`.
+   */
   lastRevisionDigest: string;
   /** The fingerprints of the recipients. The list is empty for an unencrypted delta. */
   recipients: readonly string[];

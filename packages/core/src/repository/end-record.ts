@@ -2,8 +2,8 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 
 /**
- * A tombstone that overwrites a retention record (pin, hold or mark) that cannot be deleted yet. It is shorter than any real record, so its
- * size identifies it in a listing.
+ * The content that marks a retention record (pin, hold or mark) as deleted while an object lock prevents its deletion. It is shorter than
+ * any real record, so a listing can recognise it by its size.
  */
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 

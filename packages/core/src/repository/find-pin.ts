@@ -21,7 +21,7 @@ export function pinsNamed(pins: Pins, word: string): PinRecord[] {
 }
 
 /**
- * Finds the pin that matches a word. An expired pin still matches until it is deleted, unless another pin has taken its name.
+ * Finds the pin that matches a word. An expired pin still matches until it is deleted, unless another pin has the same name.
  * @throws EtcdOpsError USAGE if several pins match, for example after two repositories were copied into one.
  */
 export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord | undefined {
@@ -61,9 +61,9 @@ export function pinNames(pins: Pins): string {
 }
 
 /**
- * Replaces a `snapshot` target that names a pin with the pinned state, and returns any other target unchanged. If the pin is for a full
- * snapshot, that exact snapshot is used rather than its revision. Users and roles change without a new revision, so a later snapshot of the
- * same revision may have different ones.
+ * Replaces a `snapshot` target that names a pin with the pinned state, and returns any other target unchanged. If the pin refers to a full
+ * snapshot, exactly that snapshot is used. Another snapshot of the same revision could have different etcd users and roles, because
+ * changing them does not increase the revision.
  */
 export function resolvePin<Target extends { kind: string; key?: string }>(
   inventory: Inventory,
@@ -72,7 +72,7 @@ export function resolvePin<Target extends { kind: string; key?: string }>(
   const pin = target.kind === 'snapshot' ? findPin(inventory.retention?.pins ?? [], target.key ?? '') : undefined;
   if (pin === undefined) return target;
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
-  // A pin that was given the name of a full snapshot must not be restored instead of that snapshot.
+  // If the name matches both a full snapshot and a pin, the full snapshot takes precedence.
   if (fulls.some(({ key }) => key === target.key || key.endsWith(`/${target.key}`))) return target;
   const { revision, timeline, full: key } = pin;
   const isFull = fulls.some((full) => full.key === key && full.revision === revision);

@@ -8,9 +8,9 @@ export interface FullBeyond {
 }
 
 /**
- * Finds a later full snapshot from which capturing can resume after it stopped at `revision`. The first choice is the newest snapshot that
- * the deltas reach without a gap. Otherwise the newest snapshot is used if it was compacted beyond `revision`, and the revisions in between
- * are lost.
+ * Finds a later full snapshot from which capture can resume after it stopped at `revision`. The first choice is the newest snapshot up to
+ * which the deltas have no gap. The second choice is the newest snapshot, provided that its compact revision is above `revision`. In that
+ * case the revisions in between are lost.
  */
 export function findFullBeyond(
   inventory: Inventory,

@@ -24,8 +24,8 @@ export const originSchema = lazily(() =>
     /** An earlier timeline, or the snapshot's own timeline if capturing continued in it after the restore. */
     timeline: timelineField(),
     /**
-     * The restored revision. It is above the end of that timeline if the cluster had more revisions than were captured. It is 0 if a
-     * restore with a revision bump brought in data that shares no history with that timeline.
+     * The revision that was restored. It is above the end of `timeline` if the cluster had revisions that were never captured. It is 0 if
+     * the restore bumped the revision, and the restored data shares no history with `timeline`.
      */
     revision: countField(),
     /**
@@ -38,8 +38,8 @@ export const originSchema = lazily(() =>
     /** Set if `revision` is only a lower bound of the restored revision. */
     isLowerBound: z.literal(true).exactOptional(),
     /**
-     * Set if a restore with a revision bump brought this state of an earlier timeline into the current timeline. `revision` is then the
-     * last revision that both timelines share, or 0.
+     * The state of an earlier timeline that was restored with a revision bump, after which capture continued in the current timeline. If
+     * this field is set, `revision` is the last revision that both timelines share, or 0.
      */
     source: z
       .object({ timeline: timelineField(), revision: countField(), isLowerBound: z.literal(true).exactOptional() })
@@ -71,13 +71,13 @@ export const fullManifestSchema = lazily(() =>
       clusterId: idField(),
       memberId: idField(),
       etcdVersion: textField(),
-      /** Start time of the snapshot, taken after etcd's first response: every row of the file is at least as old. */
+      /** When the snapshot began, measured after etcd's first response. Every change in the file happened at or before this time. */
       createdAt: timeField(),
       finishedAt: timeField(),
       /**
-       * For a derived snapshot, the time at which the cluster was last observed, taken from the newest source backup. If the field is
-       * absent, the cluster was observed at `createdAt`. The time is unknown for a `stale` snapshot, and for one that `compact` wrote
-       * before this field existed.
+       * For a snapshot that was derived from other backups: when the cluster was last observed in this state, according to the newest of
+       * those backups. If the field is absent, that time is `createdAt`. The time is unknown for a `stale` snapshot, and for a snapshot
+       * that `compact` wrote before this field existed.
        */
       seenAt: timeField().exactOptional(),
       codec: z.enum(CODECS),
@@ -105,7 +105,7 @@ export const fullManifestSchema = lazily(() =>
         .regex(/^[0-9a-f]{8}$/)
         .exactOptional(),
       /**
-       * Set for an encrypted snapshot whose file was compared with its checksums during encryption. The authentication tags of age then
+       * Set if the snapshot file was checked against its checksums while it was being encrypted. The authentication tags of age then
        * protect exactly the bytes that etcd sent.
        */
       readBack: z.literal(true).exactOptional(),
@@ -115,7 +115,10 @@ export const fullManifestSchema = lazily(() =>
       authSeenAt: timeField().exactOptional(),
       /** The restores that happened in this timeline, oldest first. The field is absent if etcd-ops did not look for them. */
       origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
-      /** The last raft entry that the member had applied. A restore begins a new log, so the index is then below the revision. */
+      /**
+       * The index of the last raft entry that the member had applied. A restore begins a new raft log, so after a restore this index is
+       * below the revision.
+       */
       raftIndex: countField().exactOptional(),
       /** Number of existing keys, as counted by etcd just before the snapshot. */
       keys: countField().exactOptional(),
@@ -139,7 +142,10 @@ export const fullManifestSchema = lazily(() =>
       cause: textField(),
       /** Set if the snapshot was built only to speed up restores from a long chain. The retention policy does not count it. */
       interim: z.literal(true).exactOptional(),
-      /** The task that requested the snapshot, and its scheduled time. A task that is retried uses them to find its snapshot. */
+      /**
+       * The id and the scheduled time of the task that requested the snapshot. A retried task uses these two fields to find the snapshot
+       * that it already took.
+       */
       taskId: textField().exactOptional(),
       tick: timeField().exactOptional(),
       /** The result of the verification that ran before the snapshot was uploaded. */

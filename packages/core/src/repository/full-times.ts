@@ -3,8 +3,8 @@ import type { FullEntry, TimelineInventory } from './inventory.ts';
 type TimedFull = Pick<FullEntry, 'createdAtMs' | 'manifest'>;
 
 /**
- * Returns a time by which the cluster had certainly reached the last revision of a full snapshot. A derived snapshot records this time in
- * `seenAt`, because the snapshot itself was created later.
+ * Returns a time by which the cluster had certainly reached the last revision of a full snapshot. A snapshot that was derived from other
+ * backups records this time in `seenAt`, because its creation time is later.
  */
 export function reachedMsOf({ createdAtMs, manifest }: TimedFull): number {
   return manifest.seenAt === undefined ? createdAtMs : Date.parse(manifest.seenAt);

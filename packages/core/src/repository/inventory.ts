@@ -23,7 +23,7 @@ export interface FullEntry {
   hostFiles?: HostFilesEntry[];
 }
 
-/** The encrypted files of one host, as their name and size describe them. */
+/** An encrypted archive of one host's files, described only by its object name and size. */
 export interface HostFilesEntry extends HostFilesKeyFacts {
   key: string;
   /** The size of the object in the store. */
@@ -31,7 +31,7 @@ export interface HostFilesEntry extends HostFilesKeyFacts {
   modifiedAtMs: number;
 }
 
-/** A delta as its name and size describe it; its content has not been read. */
+/** A delta, described only by its object name and size. Its content has not been read. */
 export interface DeltaEntry {
   key: string;
   timeline: number;
@@ -46,7 +46,7 @@ export interface DeltaEntry {
   encryption?: Encryption | undefined;
 }
 
-/** A lease object as its name and size describe it. It holds the lease TTLs that were captured while no key changed. */
+/** A lease object, described only by its object name and size. It holds the lease TTLs that were captured while no key changed. */
 export interface LeaseEntry {
   key: string;
   timeline: number;
@@ -69,7 +69,8 @@ export interface TimelineInventory {
   /** The lease objects, if any, sorted by revision and then by time. */
   leases?: LeaseEntry[];
   /**
-   * The states from which the cluster was restored, as found by comparing rows. Set only where the manifests do not record them exactly.
+   * The states from which the cluster was restored, found by comparing the changes in the backups. The field is set only if the manifests
+   * do not record those states exactly.
    */
   traced?: Origin[];
 }
@@ -93,12 +94,12 @@ export interface UnavailableFull extends Pick<FullEntry, 'key' | 'timeline' | 'r
 }
 
 /**
- * The contents of one cluster's repository. Verification results, hashes recorded from etcd and facts records are left out, because the
- * code that needs them lists them separately.
+ * The contents of one cluster's repository. It omits verification results, hashes recorded from etcd, and facts records (periodic samples
+ * of a member). The code that needs those objects lists them separately.
  */
 export interface Inventory {
   cluster: string;
-  /** The name in the manifests, if the folder was copied or renamed since. */
+  /** The cluster name in the manifests, if it differs because the repository's folder was copied or renamed. */
   formerCluster?: string;
   /** The timelines in ascending order. */
   timelines: TimelineInventory[];
@@ -114,7 +115,7 @@ export interface Inventory {
   strayHostFiles?: HostFilesEntry[];
   /** Objects that are suspect because a verification failed, if any. Restore plans avoid them where possible. */
   doubts?: Doubt[];
-  /** Pins, holds and marks, if they were read. */
+  /** The retention records (pins, holds and deletion marks), if they were read. */
   retention?: RetentionRecords;
   /** The restorable range that garbage collection or a copy has recorded, if either has run. */
   promise?: StoredPromise;
@@ -122,13 +123,13 @@ export interface Inventory {
   writers?: ListedWriter[];
   /** The records of the daemons that run with --standby, if any. */
   standbys?: ListedWriter[];
-  /** When this secondary store received the receipt of its last complete copy, by the store's clock. */
+  /** For a secondary store: when the last complete copy to it finished. This is the time of the copy's receipt, by the store's clock. */
   receivedAtMs?: number;
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }
 
-/** An object that is suspect because a verification failed. Restore plans avoid it where possible, and otherwise warn. */
+/** An object that is suspect because a verification failed. A restore plan avoids the object if it can, and warns if it has to use it. */
 export interface Doubt {
   key: string;
   reason: string;

@@ -18,19 +18,19 @@ export interface LostState {
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /**
-   * The pin that keeps the old state. Removing the pin ends the alarm. A loss within a timeline has no pin, so the retention policy decides
-   * how long the state is kept. When a new timeline begins, the pin is written with the next delta.
+   * The pin that keeps the state from before the loss. Removing the pin ends the alarm. When a new timeline begins, the pin is written with
+   * the next delta. A loss within a timeline has no pin, so the retention policy decides how long the old state is kept.
    */
   pin?: string;
   /** Set if etcd restarted without this state, and has not been restored since. */
   isOpen?: true;
 }
 
-/** The minimum number of keys for a loss. With fewer keys, a few expired leases would look like one. */
+/** The minimum number of keys for a loss to be reported. With fewer keys, a few expired leases would look like data loss. */
 const LOST_KEYS_MIN = 3;
 /**
- * The maximum number of raft entries that a new cluster writes for its members and version. Because of these entries, the raft index cannot
- * reveal a restore to a revision this low.
+ * The maximum number of raft entries that a new cluster writes to record its members and version. A restore is normally detected by a raft
+ * index below the revision. That fails for revisions up to this number.
  */
 const START_ENTRIES_MAX = 32;
 
@@ -82,8 +82,8 @@ export function lostStates(inventory: Inventory): LostState[] {
     // An etcd at revision 1 was never written to.
     const isOpen = timeline >= lastWithHistory.timeline && revision > 1;
     if (what === undefined && !isOpen) return [];
-    // A loss that a restore has repaired is skipped. Otherwise the next loss would report it again, and advise restoring its outdated
-    // state.
+    // Skip a loss that a restore has repaired. Otherwise it would be reported again together with the next loss, with the advice to restore
+    // an outdated state.
     const between = found.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);
     if (
       !isOpen &&
@@ -104,8 +104,8 @@ export function lostStates(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns the losses in which etcd restarted without its data, the one with the longest history first. A restore or `unpin` resolves such a
- * loss.
+ * Returns the unresolved losses in which etcd restarted without its data. The loss of the longest history comes first. A restore or `unpin`
+ * resolves such a loss.
  */
 export function openLosses(inventory: Inventory): LostState[] {
   const open = lostStates(inventory).filter(({ isOpen }) => isOpen);
@@ -114,15 +114,16 @@ export function openLosses(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns whether a timeline began without the earlier history, and has not been restored since. Key counts are unreliable for this:
- * clients refill an empty etcd, and the old keys may exist only in deltas. The counts are used only for snapshots that record no raft
- * index.
+ * Returns whether etcd started empty at the beginning of a timeline, and has not been restored since. Key counts are unreliable for this
+ * check, because clients refill an empty etcd, and the old keys may exist only in deltas. Key counts are therefore used only for snapshots
+ * that record no raft index.
  */
 function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
-  // A restore that keeps the cluster id and bumps the revision starts no new timeline, so any later snapshot may be the first to show it.
+  // Check all snapshots of the timeline for a restore, not only the first. A restore that keeps the cluster id and bumps the revision
+  // starts no new timeline.
   if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
@@ -132,14 +133,16 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   if (raftIndex === undefined) {
     return origin === undefined && (isTraced || areMostKeysLost(ended.fulls.at(-1)!.manifest, first));
   }
-  // A client that fills an empty etcd may repeat the first writes of the old history.
+  // A short shared history is no evidence of a restore, because a client that fills an empty etcd may repeat the first writes of the old
+  // history.
   if (origin !== undefined) return origin.timeline === ended.timeline && 2 * start + START_ENTRIES_MAX < end;
   // Without the decryption key, the shared history can be determined reliably only for a snapshot that was never compacted.
   return isTraced || compactRevision === -1 || 2 * start < end;
 }
 
 /**
- * Detects a restore by a raft index that is below the revision. Each revision needs a raft entry, and only a restore starts a new raft log.
+ * Returns whether the snapshot's cluster was restored, which is the case if its raft index is below its revision. Each revision needs a
+ * raft entry, so this can happen only after a restore has started a new raft log.
  */
 function wasRestored({ raftIndex, revision }: FullManifest): boolean {
   return raftIndex !== undefined && raftIndex + 1 < revision;
@@ -173,7 +176,7 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
   const last = restorableRanges(inventory).findLast(({ timeline }) => timeline < endedBy);
   const ended = inventory.timelines.find(({ timeline }) => timeline === last?.timeline);
   const full = ended?.fulls.at(-1);
-  // Backups of other tools have no records at all.
+  // Skip a timeline that has no `timeline.json`. Backups of other tools never have one.
   if (last === undefined || full === undefined || ended?.record === undefined) return [];
   return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }
@@ -184,7 +187,7 @@ function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   const newest = counted.at(-1);
   return counted.findLast((full, index) => {
     const next = counted[index + 1];
-    // In that case the deltas contain the deletion, and the mass deletion alarm has already reported it.
+    // If the cluster was restored without loss, the deltas contain the deletion, and the mass deletion alarm has already reported it.
     const isRepair = next?.manifest.origins?.some(({ isLossless, startsAt }) => isLossless && startsAt > full.revision);
     return (
       isRepair !== true &&

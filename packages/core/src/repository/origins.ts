@@ -4,7 +4,10 @@ import type { FullEntry, TimelineInventory } from './inventory.ts';
 /** The smallest bump that `planSafeBump` makes: one minute at 100,000 revisions per second. It bumps to a multiple of 1,000. */
 const SAFE_BUMP_MIN = 6_000_000;
 const SAFE_BUMP_STEP = 1_000;
-/** Operators bump the revision by a round number, such as the 1,000,000,000 in etcd's own guide. */
+/**
+ * A jump in revisions by a multiple of this number is taken to be a manual revision bump. Operators bump by round numbers, such as the
+ * 1,000,000,000 in etcd's guide.
+ */
 const ROUND_BUMP_STEP = 100_000;
 
 /**
@@ -32,16 +35,16 @@ export type RestoredState = Pick<Origin, 'timeline' | 'revision' | 'isLossless'>
 export function lastRestoredState(timeline: TimelineInventory): RestoredState | undefined {
   const { source } =
     originsOf(timeline).findLast((origin) => (origin.source?.timeline ?? Infinity) < timeline.timeline) ?? {};
-  // `source` has no `isLossless` flag. An exact source has lost nothing up to its revision, and callers compare that revision with the end
-  // of the source's timeline.
+  // `source` has no `isLossless` flag, so it is derived here. An exact source has lost nothing up to its revision. Callers check for later
+  // losses by comparing that revision with the end of the source's timeline.
   return source === undefined
     ? forkOriginOf(timeline)
     : { ...source, ...(!source.isLowerBound && { isLossless: true }) };
 }
 
 /**
- * Returns the restore whose revision bump led to the lowest revision that a full snapshot can restore. Versions before 0.4 recorded no
- * origins, and versions up to 0.9 recorded none for data from another cluster. In their backups, a bump is inferred from the size of the
+ * Finds the restore whose revision bump explains the jump in revisions before a full snapshot. Versions before 0.4 recorded no restores,
+ * and versions up to 0.9 recorded none for data from another cluster. In backups of those versions, a bump is inferred from the size of the
  * jump.
  * @param after The last restorable revision before that snapshot.
  */
@@ -52,7 +55,8 @@ export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after:
   if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
   if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;
-  // Each revision takes a raft entry, so only a shorter raft log shows that the revisions of the jump were not written.
+  // Every write needs a raft entry. If the raft log is at least as long as the jump, the revisions may really have been written, so no bump
+  // is assumed.
   if (origins !== undefined && raftIndex >= by) return undefined;
   const isBump = (by >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || by % ROUND_BUMP_STEP === 0;
   return isBump ? { timeline: timeline.timeline, revision: after, startsAt, isLowerBound: true } : undefined;

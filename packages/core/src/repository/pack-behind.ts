@@ -6,8 +6,8 @@ import { packChunks, recycledChunks, type PackedFile, type PackOptions } from '.
 import { asSpoolDamage } from './read-back.ts';
 
 /**
- * The packed file may exceed `shareMax` by this much, because the start of a file does not predict how well the rest compresses, and a
- * small file needs little disk space.
+ * The compressed file may exceed `shareMax` by this many bytes. The start of a file does not predict how well the rest compresses, and a
+ * small excess needs little disk space.
  */
 const SLACK_BYTES = 4 * 1024 * 1024;
 
@@ -17,8 +17,8 @@ interface PackBehindOptions extends PackOptions {
 }
 
 /**
- * Compresses and encrypts (packs) a file while it is still being written. The data is read back from the file, so a slow codec never delays
- * the download, which would keep etcd's read transaction open for longer.
+ * Compresses and encrypts ("packs") a snapshot file while it is still being downloaded from etcd. The data is read back from the file, so a
+ * slow codec never delays the download. A delayed download would keep etcd's read transaction open for longer.
  */
 export class PackBehind implements AsyncDisposable {
   readonly #path: string;
@@ -67,7 +67,7 @@ export class PackBehind implements AsyncDisposable {
   #start(): Promise<PackedFile | undefined> {
     if (this.#packing === undefined) {
       this.#packing = this.#pack();
-      // `finish` reports the failure.
+      // Avoid an unhandled rejection. `finish` throws the error later.
       this.#packing.catch(() => undefined);
     }
     return this.#packing;

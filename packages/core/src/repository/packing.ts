@@ -35,7 +35,7 @@ export interface PlainFile {
   bytes: number;
   /** Lower-case hex. */
   sha256: string;
-  /** Checksums from when the file was written: `packFile` compares the file with them. */
+  /** The checksums that were computed when the file was written. `packFile` verifies the file against them. */
   runs?: RunChecksums | undefined;
   /** The checksums were computed from the file on disk, or compared with it. */
   isReadBack?: boolean | undefined;
@@ -60,7 +60,10 @@ export interface PackOptions {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
-/** The compressor waits for the main thread after each chunk of its output, and that thread may be busy receiving the file. */
+/**
+ * The size of the compressor's output chunks. They are large because the compressor waits for the main thread after each chunk, and that
+ * thread may be busy receiving the snapshot.
+ */
 const PACKED_CHUNK_BYTES = 512 * 1024;
 /** An upper bound of the growth of incompressible data. Each codec and age add less than 0.1%. */
 const PACKED_GROWTH_MAX = 1.01;
@@ -128,7 +131,7 @@ export async function packChunks(
       yield chunk;
     }
   }
-  // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
+  // Use a large write buffer to batch small chunks, because encryption emits each authentication tag as a separate chunk.
   const sink = file.createWriteStream({ flush: true, highWaterMark: CHUNK_BYTES });
   const packed = await packInto(sink, plain, options, admit);
   await syncing.finish();
@@ -159,7 +162,8 @@ export async function putPacked(
     packInto(body, plain(), { ...options, hasRuns: file.runs !== undefined }),
     store.putStream(key, body, { bytesMax, signal: options.signal }).finally(() => body.destroy()),
   ]);
-  // A failure of packing also fails the upload, and vice versa. The packing error is preferred, because a store may wrap it in its own.
+  // If compression or encryption fails, the upload fails too, and vice versa. Prefer the compression or encryption error, because the store
+  // may have wrapped it in a store error.
   if (packed.status === 'rejected' && isEtcdOpsError(packed.reason)) throw packed.reason;
   if (put.status === 'rejected') throw options.signal.aborted ? cancelled(put.reason) : put.reason;
   if (packed.status === 'rejected') throw packed.reason;
@@ -196,7 +200,7 @@ async function packInto(
   return { bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
 }
 
-/** Copies each chunk, because encryption keeps the end of one until the next has arrived. */
+/** Yields a copy of each chunk. The source reuses its buffers, but encryption keeps the end of a chunk until the next chunk has arrived. */
 async function* copiesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   for await (const chunk of chunks) yield Buffer.from(chunk);
 }

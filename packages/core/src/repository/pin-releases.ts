@@ -1,7 +1,7 @@
-// Passes the removal of a pin on to secondary stores. A pin that is missing from the primary store may have been lost, so a copy does not
-// delete it from a secondary store for that reason alone. Instead, `unpin` writes a release note for each secondary store, and the note
-// stays until a copy has applied it. The notes are stored among the receipts, where no version of etcd-ops deletes them or reports them as
-// unknown objects.
+// Passes the removal of a pin on to secondary stores. A copy cannot simply delete every pin that the primary store does not have, because
+// the primary store may have lost the pin by accident. Instead, `unpin` writes a small record (a "release note") for each secondary store,
+// and the next copy applies and deletes it. These records are stored in the folder of the copy receipts, where older versions of etcd-ops
+// neither delete them nor report them as unknown objects.
 import { z } from 'zod';
 import { collect } from '../base/collect.ts';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
@@ -23,8 +23,9 @@ export interface PinRelease {
 }
 
 /**
- * Removes a pin from a store and, with the next copy, from its secondary stores. The pin is deleted before the notes are written. This
- * works even if the store has no free space, and an interruption only leaves more backups than needed.
+ * Removes a pin from a store, and writes release notes so that the next copy removes the pin from the secondary stores. The pin is deleted
+ * first, so that this works even if the store has no free space. An interruption before the notes are written only leaves more backups than
+ * needed.
  * @throws EtcdOpsError STORE_...
  */
 export async function releasePin(store: ObjectStore, cluster: string, id: string): Promise<void> {
@@ -46,7 +47,10 @@ export function pendingReleases(cluster: string, keys: Iterable<string>): PinRel
   });
 }
 
-/** Returns the names of the secondary stores. The recorded settings count too, because a store that was copied back has no receipt yet. */
+/**
+ * Returns the names of the secondary stores, from the copy receipts and from the recorded settings. The settings are needed because a
+ * primary store that was rebuilt from a copy has no receipts yet.
+ */
 async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<string>> {
   const [receipts, asReplica, record] = await Promise.all([
     collect(store.list(`${clusterPrefix(cluster)}receipt/`)),

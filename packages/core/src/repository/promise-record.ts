@@ -19,8 +19,8 @@ import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './keys
 import { isMissingOrDamaged } from './unusable-record.ts';
 
 /**
- * A `promise` record holds the range that garbage collection or a copy has left restorable. It distinguishes history that was deleted on
- * purpose from history that was lost.
+ * A `promise` record stores which revisions were left restorable by the last garbage collection or copy. With it, history that was deleted
+ * on purpose can be distinguished from history that was lost.
  */
 const promiseRecordSchema = lazily(() =>
   z.object({
@@ -90,7 +90,8 @@ export async function writePromise(
   const lastMs = Number.parseInt(parseRetentionKey(earlier?.keys.at(-1) ?? '')?.id ?? '0', 10);
   const id = retentionRecordId(Math.max(nowMs, lastMs + 1), randomBytes(4).toString('hex'));
   await store.put(retentionRecordKey({ kind: 'promise', cluster, id }), encodeDocument(KIND, record));
-  // The previous record is kept until the next change, because a reader may just have listed it. A locked record that remains is harmless.
+  // Keep the previous record until the next change, because a reader may have just listed it. Older records are deleted; it does no harm if
+  // an object lock prevents that.
   const replaced = earlier?.keys.slice(0, earlier.record === undefined ? undefined : -1) ?? [];
   if (replaced.length > 0) await orError(() => store.delete(replaced));
 }

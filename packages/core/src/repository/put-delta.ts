@@ -32,9 +32,9 @@ export interface StoredDelta {
 const NAMES_MAX = 8;
 
 /**
- * Uploads a delta, which is written once and never changed. An existing object with the same content is accepted, because another uploader,
- * or this one before a crash, has written it. That object may be compressed by another library or encrypted for other recipients, and the
- * comparison needs no decryption key.
+ * Uploads a delta, which is written once and never changed. If an object with the same content already exists, the upload succeeds: another
+ * uploader has written it, or this uploader did before a crash. The existing object may be compressed by another library or encrypted for
+ * other recipients. The comparison needs no decryption key.
  * @throws EtcdOpsError STORE_EXISTS when a different object exists.
  */
 export async function putDelta(
@@ -61,8 +61,9 @@ export async function putDelta(
 }
 
 /**
- * Stores a delta whose key is occupied by an unreadable object. The key contains the delta's last observation time, so this adds a
- * millisecond to that time, in key and content, until a key is free. The time is an upper bound, so it stays true.
+ * Stores a delta under a different object key, because an unreadable object has its normal key. The object key contains the time at which
+ * the delta's last revision was observed. This function adds one millisecond to that time, in both the key and the content, until the key
+ * is free. The time is only an upper bound, so a later value is still correct.
  */
 async function putBeside(
   store: ObjectStore,

@@ -4,7 +4,7 @@ import { Yielder } from '../base/yielding.ts';
 import { BoltFile } from '../formats/bolt/bolt-file.ts';
 import { LowerReader } from '../formats/bolt/lower-file.ts';
 
-/** The page cache is small, so that it stays in the processor's cache. */
+/** The memory for cached database pages. It is small, so that it fits in the processor's cache. */
 const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {
@@ -34,7 +34,7 @@ export async function readBack(
   const yielder = new Yielder({ signal });
   try {
     using reader = new LowerReader(lower);
-    // The meta pages are read directly.
+    // Verify the first block explicitly, because the meta pages are read without the checksum layer.
     reader.check(0);
     using file = BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES });
     await inspect(file);

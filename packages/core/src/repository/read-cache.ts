@@ -19,9 +19,9 @@ const RENEW_AFTER_MS = 10 * 60_000;
 const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
 
 /**
- * Caches objects as they are stored, so encrypted objects stay encrypted. It keeps the first objects and evicts nothing. Readers go through
- * a chain several times in the same order, so if the chain does not fit, evicting the oldest entry would always remove the one that is
- * needed next.
+ * Caches objects as they are stored, so encrypted objects stay encrypted. Once the cache is full, it evicts nothing and adds nothing.
+ * Readers go through a chain several times in the same order. If a chain does not fit, evicting the oldest entry would always remove the
+ * entry that is needed next.
  */
 export class ReadCache {
   readonly #reads = new Map<string, Promise<Buffer | undefined>>();
@@ -67,7 +67,8 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   const whole = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
     const name = nameOf(key);
     const earlier = cache.find(name);
-    // Nothing is awaited without an earlier read, so that concurrent readers of an object share one request.
+    // Await only if an earlier read exists. Otherwise this read must be registered without yielding, so that concurrent readers share one
+    // request.
     const known = earlier && (await earlier);
     if (known !== undefined || objectBytes === undefined) return known;
     const isWanted = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;

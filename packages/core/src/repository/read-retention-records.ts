@@ -67,8 +67,8 @@ export async function readListedRecords(
     return kind === 'pin' || kind === 'hold' || kind === 'mark' ? [{ info, kind }] : [];
   });
   const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
-    // Ended records are recognised by their size, because a locked container keeps thousands of ended holds. A pin is always read, so that
-    // a damaged pin of the same size is not mistaken for an ended one.
+    // Recognise ended records by their size instead of reading them, because an Azure container with object locks keeps thousands of ended
+    // holds. A pin is always read, so that a damaged pin of the same size is not mistaken for an ended one.
     const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
@@ -87,8 +87,8 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      // Only pins get old enough to be archived. For a hold or a mark the error is thrown, because garbage collection would delete one that
-      // is reported as unreadable.
+      // Throw if the store refuses to return a hold or a mark, because garbage collection would delete such a record if it were reported as
+      // unreadable. A pin is reported instead, because only pins get old enough to be archived.
       if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
         ...unusableRecord(key, error),

@@ -8,7 +8,7 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inve
 import { readInventory } from './read-inventory.ts';
 import { without } from './planning/plan-restore.ts';
 
-/** Where a watcher resumes when it has only the repository. */
+/** The position from which the watcher service resumes capturing when it has only the repository to go by. */
 export interface RepositoryHead {
   timeline: number;
   /** The revision at the end of the newest contiguous chain. */
@@ -35,8 +35,8 @@ interface HeadObject {
 /**
  * Finds the end of the newest contiguous chain, and the digest that shows whether the cluster's history continues from there. The digest
  * comes from the last delta, with one range request and without a decryption key, or from the snapshot's manifest. The chain ends before a
- * delta with a damaged footer, so that its revisions are captured again. It also ends at a gap, because etcd may still have the missing
- * revisions.
+ * delta with a damaged footer, so that the revisions of that delta are captured again. The chain also ends at a gap, because etcd may still
+ * have the missing revisions.
  * @returns undefined when the repository has nothing to resume from.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */

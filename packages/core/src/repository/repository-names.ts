@@ -4,7 +4,10 @@ import type { DeltaEntry } from './inventory.ts';
 import { listCluster } from './read-inventory.ts';
 import type { ListedWriter } from './writers/read-writers.ts';
 
-/** What the object names show about a cluster's newest timeline. The names may suggest more than the objects contain, but never less. */
+/**
+ * What the object names show about a cluster's newest timeline. The revisions are upper bounds, because the objects are not read and may be
+ * unusable.
+ */
 export interface RepositoryNames {
   /** The highest timeline in any name, or 0 if there is none. */
   newestTimeline: number;
@@ -19,8 +22,8 @@ export interface RepositoryNames {
 }
 
 /**
- * Finds how far the newest timeline reaches from one listing, without reading any object. That is enough for a caller that knows its own
- * position and only checks that the repository is not ahead.
+ * Finds the highest revisions of the newest timeline from one listing, without reading any object. That is enough for a caller that knows
+ * its last captured revision, and only checks that the repository has nothing newer.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readRepositoryNames(

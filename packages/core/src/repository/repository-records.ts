@@ -30,9 +30,9 @@ export const clusterRecordSchema = lazily(() =>
     /** The NATS installation that last supplied `spec`, and the sequence number of its configuration changes at that time. */
     specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
     /**
-     * The pending retention changes. Each entry is a longer retention policy that `spec` has replaced without confirmation, for the primary
-     * store or for a `destination`. It stays in force from `at` to `until`, and a confirmation sets `until` to `at`. The entry stays listed
-     * as long as `spec` keeps less.
+     * The pending retention changes. Each entry is an earlier, longer retention policy that `spec` has replaced without confirmation. It
+     * belongs to the primary store or to a copy `destination`. The earlier policy stays in force from `at` to `until`; a confirmation ends
+     * it by setting `until` to `at`. The entry stays listed as long as the policy in `spec` keeps fewer backups.
      */
     heldRetentions: z
       .array(
@@ -57,8 +57,8 @@ export const clusterRecordSchema = lazily(() =>
     /** An age file in base64, with which `init` passes the daemon's encryption key and the notification receivers to additional hosts. */
     hostSecrets: z.string().exactOptional(),
     /**
-     * Set by `init` on a host that sends notifications, so that an additional host without the encryption key can detect that its receivers
-     * are missing.
+     * Set by `init` on a host that sends notifications. An additional host that cannot decrypt `hostSecrets` uses it to detect that it is
+     * missing the notification receivers.
      */
     hostsNotify: z.boolean().exactOptional(),
     /** Set by `init` on a host that backs up the files of its control plane, so that additional hosts back them up too. */

@@ -4,9 +4,9 @@ import type { FullEntry, Inventory } from './inventory.ts';
 /**
  * Returns whether the cluster of the newest timeline was restored from a snapshot, rather than restarted empty or from an old disk.
  *
- * Each revision needs a raft entry, so on one disk the difference between the raft index and the revision (the lead) never shrinks. Only a
- * restore starts a new raft log. An old disk therefore has at least the lead of the full snapshots that were taken from it. If the
- * snapshots do not settle the question, the result is false.
+ * The check uses the "lead", which is the raft index minus the revision. Each revision needs a raft entry, so the lead never shrinks on one
+ * disk. An old disk therefore has at least the lead of the full snapshots that were taken from it. A smaller lead means a new raft log,
+ * which only a restore starts. If the snapshots give no clear answer, the result is false.
  */
 export function isNewestTimelineRestored({ timelines }: Pick<Inventory, 'timelines'>): boolean {
   const hasIndex = (full: FullEntry): boolean => isOfCluster(full) && full.manifest.raftIndex !== undefined;

@@ -37,8 +37,8 @@ export const pinRecordSchema = lazily(() =>
     /** The id of a mass deletion whose keys have been restored. This pin ends the alarm for that deletion, and expires with the alarm. */
     undone: z.string().min(1).max(64).exactOptional(),
     /**
-     * Set on both pins when two hosts have diverged histories. The host `rival` backs up a different etcd than `host`, has replaced it as
-     * the active daemon, and writes `timeline`.
+     * Set on the pins of both histories when two hosts back up diverged histories. `host` had the active daemon first. The host `rival`
+     * backs up a different etcd, has taken over from `host`, and writes `timeline`.
      */
     dispute: z
       .object({ host: z.string().max(1_000), rival: z.string().max(1_000), timeline: timelineField() })
@@ -75,7 +75,7 @@ export const markRecordSchema = lazily(() =>
     markedAt: timeField(),
     /** The object keys, relative to the cluster's folder. */
     keys: z.array(keyField()).min(1).max(MARK_KEYS_MAX),
-    /** The keys among them that the store refused to delete, and the time of the last attempt. */
+    /** The object keys in `keys` that the store refused to delete, and the time of the last attempt. */
     refused: z
       .array(z.object({ key: keyField(), at: timeField(), times: countField() }))
       .max(MARK_KEYS_MAX)

@@ -1,3 +1,4 @@
-// This is a separate entry point, because the flag parser needs it and `--help` must not load the rest of core.
+// This folder is a separate entry point of the package. The flag parser needs these functions, and importing all of core would slow down
+// `--help`.
 export { withoutIpv4Brackets } from './ipv4-brackets.ts';
 export { dialsOwnHost, isLoopback } from './loopback.ts';

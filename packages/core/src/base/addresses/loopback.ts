@@ -7,8 +7,8 @@ export function isLoopback(endpoint: string): boolean {
 }
 
 /**
- * Returns whether a connection to an endpoint stays on the local host. That is also true for `0.0.0.0` and `[::]`, which members sometimes
- * advertise. As listen addresses, those two mean all interfaces, so `isLoopback` is false for them.
+ * Returns whether a connection to an endpoint stays on the local host. Unlike `isLoopback`, it also accepts `0.0.0.0` and `[::]`, which
+ * members sometimes advertise. Connecting to those addresses reaches the local host, although listening on them means all interfaces.
  */
 export function dialsOwnHost(endpoint: string): boolean {
   return isLoopback(endpoint) || UNSPECIFIED.test(endpoint);

@@ -21,7 +21,7 @@ import {
 } from './wasm-code.ts';
 
 export interface CrcPolynomial {
-  /** Bit 31 is the coefficient of x^0. */
+  /** The polynomial in reflected bit order: bit 31 is the coefficient of x^0. */
   reflected: number;
   /** Exponents of a multiple of the polynomial that has few terms, the highest first. */
   multiple: readonly [number, ...number[]];
@@ -30,11 +30,17 @@ export interface CrcPolynomial {
 const TABLE_COUNT = 16;
 const WORD_BYTES = 16;
 const WORDS_A_STEP = 4;
-/** The input bytes per call of the module. They fit in the L1 cache, so they stay there between the copy and the checksum. */
+/**
+ * The number of input bytes per call of the WebAssembly module. This amount fits in the L1 cache, so the bytes stay cached between being
+ * copied into the module and being checksummed.
+ */
 export const WINDOW_BYTES = 16 * 1024;
 /** The offset of the input in the module's memory. The tables and the most recently folded words come before it. */
 const WINDOW = 32 * 1024;
-/** Below this size, table lookups alone are faster, because folding still leaves about 4 KiB for table lookups. */
+/**
+ * The smallest input that is folded (see `CrcKernel`). Table lookups alone are faster for smaller inputs, because folding always leaves
+ * about 4 KiB for table lookups.
+ */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
 /** Indexes of WebAssembly locals. The third parameter is the CRC state in `lookUp`, and a pointer to the earlier words in `fold`. */
@@ -42,7 +48,7 @@ const STATE = 2;
 const EARLIER = 2;
 const FIRST_WORD = 3;
 
-/** `tables[k][b]`: the state after byte b followed by k zero bytes, for all 16 k, in one array. */
+/** Builds the 16 lookup tables as one array. `tables[k][b]` is the CRC state after the byte b followed by k zero bytes. */
 export function buildCrcTables({ reflected }: CrcPolynomial): Uint32Array {
   const tables = new Uint32Array(TABLE_COUNT * 256);
   for (let byte = 0; byte < 256; byte++) {
@@ -88,7 +94,7 @@ export class CrcKernel {
     return this.#functions['fold'] !== undefined;
   }
 
-  /** Takes and returns the raw (not inverted) state. */
+  /** Adds bytes to a CRC. It takes and returns the raw CRC state, without the final inversion. */
   run(bytes: Uint8Array, state: number): number {
     if (bytes.length >= FOLDED_BYTES_MIN && this.canFold) return this.#runFolded(bytes, state);
     for (let offset = 0; offset < bytes.length; offset += WINDOW_BYTES) {
@@ -124,7 +130,9 @@ export class CrcKernel {
   }
 }
 
-/** for each word: *pointer ^= the words that lie `exponents` behind `earlier`, which moves along. */
+/**
+ * Generates the WebAssembly function that folds the input. It XORs each word with the earlier words at the distances given by `exponents`.
+ */
 function fold(exponents: readonly number[]): WasmFunction {
   const body: number[] = [];
   for (let word = 0; word < WORDS_A_STEP; word++) {
@@ -138,7 +146,7 @@ function fold(exponents: readonly number[]): WasmFunction {
   return { name: 'fold', locals: 0, code: [...eachStep(step, [...body, ...increment(EARLIER, step)]), ...constant(0)] };
 }
 
-/** Returns the state after the bytes from the pointer to the limit. */
+/** Generates the WebAssembly function that uses table lookups to add the bytes between the pointer and the limit to the CRC state. */
 function lookUp(): WasmFunction {
   return {
     name: 'lookUp',

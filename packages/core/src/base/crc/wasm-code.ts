@@ -24,7 +24,7 @@ const I32_CONST = 0x41;
 const I32_GT_U = 0x4b;
 const PAGE_BYTES = 65_536;
 
-/** The first parameter of a function is a pointer into the memory, and the second its limit. */
+/** The indexes of the first two parameters of each function: a pointer into the memory, and the address at which that pointer must stop. */
 export const POINTER = 0;
 const LIMIT = 1;
 
@@ -41,7 +41,7 @@ export interface WasmInstance {
   functions: Record<string, ((pointer: number, limit: number, third: number) => number) | undefined>;
 }
 
-/** The parts of the WebAssembly global used here; the type library declares it only together with the DOM. */
+/** The parts of the `WebAssembly` global that this file uses. TypeScript declares that global only in its DOM library. */
 interface WebAssemblyApi {
   validate: (bytes: Uint8Array) => boolean;
   Module: new (bytes: Uint8Array) => object;
@@ -71,7 +71,7 @@ export function instantiate(functions: readonly WasmFunction[], memoryBytes: num
   return { memory: exports.memory.buffer, functions: exports };
 }
 
-/** for (; pointer + step <= limit; pointer += step) body */
+/** Generates the loop `for (; pointer + step <= limit; pointer += step) body`. */
 export function eachStep(step: number, body: readonly number[]): number[] {
   return [
     ...[BLOCK, VOID_BLOCK, LOOP, VOID_BLOCK],
@@ -93,7 +93,7 @@ export function constant(value: number): number[] {
   return [...bytes, value];
 }
 
-/** Returns the operand of a load or store, which has no alignment hint, and an offset to add to the address. */
+/** Encodes the operand of a load or store instruction: no alignment hint, and an offset that is added to the address. */
 export function at(offset: number): number[] {
   return [0, ...unsigned(offset)];
 }

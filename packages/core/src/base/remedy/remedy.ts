@@ -15,7 +15,10 @@ export interface Surface {
 /** A user-facing text. A text that suggests a command or an option is a function, which lets the `Surface` format them. */
 export type Remedy<Text extends string | LocalizedText = LocalizedText> = Text | ((say: Surface) => Text);
 
-/** Returns the surface for users of a shell. `flagsFor` returns the flags that a command needs to reach the user's cluster. */
+/**
+ * Returns the `Surface` that formats suggested commands for a shell. `flagsFor` returns the flags that a command needs to connect to the
+ * user's cluster.
+ */
 export function shellSurface(flagsFor: (words: readonly string[]) => readonly string[]): Surface {
   return {
     command: (...words) => `\`${shellLine(['etcd-ops', ...words, ...flagsFor(words)])}\``,
@@ -23,7 +26,9 @@ export function shellSurface(flagsFor: (words: readonly string[]) => readonly st
   };
 }
 
-/** The surface for logs, records and NATS messages, where the reader is unknown. */
+/**
+ * The `Surface` for logs, stored records and NATS messages. It adds no flags to commands, because it is not known who will read the text.
+ */
 export const PLAIN_SURFACE = shellSurface(() => []);
 
 export function renderOn<Text extends string | LocalizedText>(remedy: Remedy<Text>, say = PLAIN_SURFACE): Text {

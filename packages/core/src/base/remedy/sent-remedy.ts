@@ -1,9 +1,11 @@
 import { PLAIN_SURFACE, type Surface } from './remedy.ts';
 
-/** A command or an option of a text, with its offset in the plain rendering. */
+/** One suggested command or option inside a text, with its offset in the text as `PLAIN_SURFACE` renders it. */
 type Part = [offset: number, kind: keyof Surface, first: string, ...more: (string | number)[]];
 
-/** Returns the commands and options in a text as JSON, so that another process can render the text for its own surface. */
+/**
+ * Returns the suggested commands and options in a text as JSON. Another process can then format them for its own output (its `Surface`).
+ */
 export function recordParts(text: (say: Surface) => string): string | undefined {
   // Use a random separator, because the text may quote users' keys, which could contain any fixed separator.
   const separator = `\0${Math.random()}\0`;
@@ -20,8 +22,8 @@ export function recordParts(text: (say: Surface) => string): string | undefined 
 }
 
 /**
- * Renders a text with its recorded commands and options. It returns the plain text if those are missing, truncated, or belong to another
- * text.
+ * Renders a text again for a `Surface`, using the commands and options that `recordParts` recorded. Returns the plain text if that record
+ * is missing, is truncated, or belongs to another text.
  */
 export function renderParts(plain: string, recorded: string | number | undefined, say: Surface): string {
   try {

@@ -28,8 +28,9 @@ export function shellCommand(words: readonly string[]): string {
 }
 
 /**
- * Joins commands that depend on each other with `&&`. A shell reads the whole list before it runs any command, so no command consumes the
- * following ones as its input. A failure stops the rest without `set -e`, which would close an interactive shell.
+ * Joins commands that depend on each other with `&&`, for the user to paste. A shell reads the whole `&&` list before it runs anything, so
+ * no command can consume the following commands as its input. A failure also skips the remaining commands. `set -e` would do that too, but
+ * would close an interactive shell.
  * @param gap The text between two commands, in addition to the `&&`.
  */
 export function shellSequence(lines: readonly string[], gap = '\n'): string {

@@ -4,15 +4,15 @@ import { boltDamaged, PAGE_SIZE_MAX, readUint64 } from './format.ts';
 import type { LowerReader } from './lower-file.ts';
 import type { Page } from './page.ts';
 
-/** The source of a tree's pages: those of a file below its high water mark. */
+/** Loads the pages of a bbolt tree from a file. Only pages below the file's high water mark can be loaded. */
 export interface PageSource {
   readonly path: string;
   readonly pageSize: number;
   /** Pages with this id or a higher one are not part of the database. */
   readonly highWaterMark: number;
   /**
-   * Loads and validates a branch or leaf page. The page's views are valid until the next load from this source. With `copy`, they are valid
-   * until the next load into the same `page`.
+   * Loads a branch or leaf page into `page`, and validates it. Without `copy`, the page's data is valid until the next load from this
+   * source. With `copy`, it is valid until the next load into the same `page`.
    * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check.
    */
   load(id: number, page: Page, copy: boolean): void;
@@ -25,12 +25,12 @@ interface Block {
   usedSinceSweep: boolean;
 }
 
-/** At least as large as any page, so that no page begins in one block and has its header in the next. */
+/** The size of a cached block. It equals the largest page size, so a page's header never spans two blocks. */
 const BLOCK_BYTES = PAGE_SIZE_MAX;
 const BLOCKS_MIN = 4;
 /**
- * The most memory that a damaged page header can cause to be allocated, if the file is that large. It is twice the largest value that bbolt
- * accepts.
+ * The largest allocation for one page with its overflow pages. It limits the memory that a damaged page header can cause to be allocated,
+ * and is twice the largest value that bbolt accepts.
  */
 const PAGE_RUN_BYTES_MAX = 2 ** 32;
 
@@ -45,9 +45,9 @@ export interface BlockCacheOptions {
 }
 
 /**
- * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. Years of writes and compactions
- * scatter a tree's pages, and reading a whole block for each page would read sixteen times too much. So a page is read on its own unless it
- * follows the previous page, or lies in or right after a cached block.
+ * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. In an old database, a tree's pages
+ * are scattered, and reading a whole block for each 4 KiB page would read sixteen times too much. So a whole block is read only for
+ * sequential access: when the page follows the previous page, or lies right after a cached block. Any other uncached page is read alone.
  */
 export class BlockCache implements PageSource {
   readonly path: string;
@@ -120,7 +120,10 @@ export class BlockCache implements PageSource {
     }
   }
 
-  /** For a writer: discards cached blocks from `offset` on, which may have been read before they were written. */
+  /**
+   * Discards the cached blocks from `offset` on. A writer calls this after appending, because those blocks may have been cached before the
+   * new pages were written.
+   */
   forgetFrom(offset: number): void {
     const first = Math.floor(offset / BLOCK_BYTES);
     for (const block of this.#ring) {

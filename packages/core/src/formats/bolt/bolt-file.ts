@@ -27,7 +27,7 @@ export class BoltFile implements Disposable {
   /** The size of the file without the trailing hash. */
   readonly fileBytes: number;
   readonly trailerBytes: number;
-  /** For code that walks pages itself: the consistency check and the writer. */
+  /** The file's pages, for code that walks them directly, such as `checkBoltFile` and `BoltWriter`. */
   readonly pages: BlockCache;
   readonly #root: Bucket;
   readonly #descriptor: number;

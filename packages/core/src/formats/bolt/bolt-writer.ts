@@ -23,8 +23,8 @@ import { TreeBuilder } from './tree-builder.ts';
 const fsyncLater = promisify(fsync);
 const PAGE_SIZE_DEFAULT = 4096;
 /**
- * Limits the memory for the root bucket. It is far above what etcd needs: about a dozen buckets, of which the inline ones are below a
- * quarter of a page.
+ * The memory limit for the root bucket. etcd needs far less: it has about a dozen buckets, and each inline bucket is smaller than a quarter
+ * of a page.
  */
 const ROOT_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -49,7 +49,10 @@ export class BoltWriter implements Disposable {
   readonly #descriptor: number;
   readonly #lower: LowerReader | undefined;
   readonly #pages: PageWriter;
-  /** The top-level buckets by name (latin1, so that any byte survives); values as in the root leaf. */
+  /**
+   * The top-level buckets by name. Names are decoded as latin1, which preserves every byte. Each value is the bucket's entry in the root
+   * leaf.
+   */
   readonly #root = new Map<string, Buffer>();
   readonly #unfinished = new Set<string>();
   #meta: BoltMeta;
@@ -128,8 +131,8 @@ export class BoltWriter implements Disposable {
   }
 
   /**
-   * Prepares appending after the last key of a bucket; a missing bucket begins empty. With `dropFrom`, every key >= it is removed first.
-   * Takes effect with `finish` and then `commit`.
+   * Returns an object that appends entries after the last key of a bucket. A missing bucket is created empty. With `dropFrom`, every key >=
+   * `dropFrom` is removed first. The changes take effect after `finish` and then `commit`.
    */
   rightEdge(name: string, options: Pick<RightEdgeOptions, 'dropFrom' | 'isDense'> = {}): RightEdge {
     assert(!this.#unfinished.has(name), `bucket ${name} has an unfinished right edge`);
@@ -171,9 +174,9 @@ export class BoltWriter implements Disposable {
   }
 
   /**
-   * Commits all changes by writing the root leaf, the file length and both meta pages. Both meta pages are written because a snapshot's
-   * meta pages do not follow bbolt's parity rule, so bbolt could otherwise choose the old one. With `sync` (the default), the data is
-   * synced to disk first, and then the meta pages.
+   * Commits all changes by writing the root leaf, the file length and both meta pages. bbolt normally writes transaction T to meta page T
+   * mod 2, but a snapshot does not follow that rule. If only one meta page were written, bbolt could choose the old one. With `sync` (the
+   * default), the data is synced to disk first, and then the meta pages.
    */
   commit(options: { sync?: boolean } = {}): void {
     const sync = options.sync ?? true;
@@ -245,7 +248,7 @@ export class BoltWriter implements Disposable {
     this.#meta = newer;
   }
 
-  /** bbolt writes transaction T into page T mod 2. */
+  /** Writes one meta page. Like bbolt, it writes transaction T to page T mod 2. */
   #writeMeta(meta: BoltMeta): void {
     const page = meta.txid % 2 === 0 ? 0 : 1;
     const bytes = encodeMetaPage(page, meta);

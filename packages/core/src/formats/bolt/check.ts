@@ -44,8 +44,8 @@ export interface BoltCheckReport {
 export interface BoltCheckOptions {
   signal?: AbortSignal | undefined;
   /**
-   * Receives each checked leaf of a bucket that has its own pages, in key order, with the bucket's root page. This saves a second pass over
-   * the file. The leaf is valid only during the call.
+   * Receives each checked leaf in key order, with the root page of its bucket. Leaves of inline buckets are not reported. The callback
+   * saves the caller a second pass over the file. The leaf is valid only during the call.
    */
   onLeaf?: ((rootPage: number, leaf: LeafView) => void) | undefined;
 }
@@ -182,7 +182,7 @@ class Check {
     if (visit.depth >= TREE_DEPTH_MAX) throw this.#damaged(page.id, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
     this.#report.branches++;
     let below = visit.below;
-    // Pushed from the right, so that pages are visited in key order, which is mostly file order.
+    // Push the children from right to left, so that they are popped in key order. That is mostly also their order in the file.
     for (let child = page.count - 1; child >= 0; child--) {
       const from = Buffer.from(page.key(child));
       pending.push({ id: page.child(child), depth: visit.depth + 1, from, below });

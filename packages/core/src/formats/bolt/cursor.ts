@@ -77,7 +77,8 @@ export class Cursor {
     const before = Buffer.from(this.key);
     if (!this.#ascend(step)) return (this.#valid = false);
     this.#descend((page) => (step === 1 ? 0 : page.count - 1));
-    // Requiring progress in key order also ends the walk through a file with circular references.
+    // Check that the keys keep advancing. This also stops an endless walk through a damaged file whose pages refer to each other in a
+    // circle.
     const order = this.#pages[this.#depth]!.compareKey(this.#positions[this.#depth]!, before) * step;
     if (order <= 0) {
       throw boltDamaged(

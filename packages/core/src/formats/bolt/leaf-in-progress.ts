@@ -1,6 +1,6 @@
 import { ELEMENT_BYTES, PAGE_COUNT_MAX, PAGE_HEADER_BYTES } from './format.ts';
 
-/** Memory above this is released after a large entry. */
+/** The largest buffer that is kept for reuse. A buffer that grew beyond this size for a large entry is released afterwards. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 
 /** Buffers the entries of the bbolt leaf that is being filled: their keys and values contiguously, and their sizes separately. */

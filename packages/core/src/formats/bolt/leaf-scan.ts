@@ -36,7 +36,7 @@ export function* scanLeaves(
     }
     if (current.count === 0 && depth > 0) throw boltDamaged(source.path, next, 'a leaf below a branch is empty');
     if (current.count > 0) {
-      // Requiring progress in key order ends a scan of circular references.
+      // Check that the keys keep ascending. This also stops an endless scan of a damaged file whose pages refer to each other in a circle.
       const start = current.keyOffset(0);
       if (compareBytes(current.buffer, start, start + current.keyLength(0), lastKey, 0, lastKeyBytes) <= 0) {
         throw boltDamaged(source.path, next, 'its keys do not follow those of the leaf before it');

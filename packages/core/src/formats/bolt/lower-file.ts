@@ -7,8 +7,8 @@ import type { SingleRuns } from '../../base/run-checksums.ts';
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * A read-only database file that supplies the first pages of another, like the lower layer of an overlay file system. A writer never
- * changes existing pages, so the upper file needs only its meta pages and the appended pages.
+ * A read-only database file (the "lower" file) that supplies the first pages of another file (the "upper" file), as in an overlay file
+ * system. A writer never changes existing pages, so the upper file holds only its meta pages and the appended pages.
  */
 export interface LowerFile {
   path: string;
@@ -25,8 +25,8 @@ interface Part {
 }
 
 /**
- * Reads a lower file, and verifies each run (a block with its own checksum) when it is first needed. A sequential scan of the pages
- * therefore reads the file only once.
+ * Reads the read-only base file of an overlay (see `LowerFile`). Each block (run) is verified against its checksum when it is first read,
+ * and not in a separate pass. A sequential scan therefore reads the file only once.
  */
 export class LowerReader implements Disposable {
   readonly bytes: number;
@@ -74,7 +74,7 @@ export class LowerReader implements Disposable {
   }
 
   /**
-   * Reads and checks a run; returns false if that was done before.
+   * Reads a block (run) of the file and verifies its checksum. Returns false if the block was already verified.
    * @throws EtcdOpsError as `read`.
    */
   check(run: number): boolean {

@@ -37,7 +37,8 @@ export interface MetaPages {
 }
 
 /**
- * Reads both meta pages. A snapshot holds txid T in page 0 and T - 1 in page 1 whatever T's parity is.
+ * Reads both meta pages. A snapshot always has transaction T in page 0 and T - 1 in page 1, unlike a live database, which has T in page T
+ * mod 2.
  * @throws EtcdOpsError BOLT_DAMAGED when neither is valid or the file is shorter than the meta says.
  */
 export function readMetaPages(descriptor: number, fileBytes: number, path: string): MetaPages {

@@ -12,7 +12,10 @@ import { SpaceGuard } from '../../disk/space-guard.ts';
 const WINDOW_BYTES = 1024 * 1024;
 const READ_CACHE_BYTES = 1024 * 1024;
 
-/** The buffer for one new page. The caller fills it from `base + 16` up to the requested size, and the rest is zeros. */
+/**
+ * The buffer for one new page. The caller fills it from `base + 16`, which is after the page header, up to the requested size. The rest of
+ * the page is zeros.
+ */
 export interface NewPage {
   id: number;
   buffer: Buffer;
@@ -130,7 +133,10 @@ export class PageWriter implements PageSource {
     this.#advance(this.highWaterMark);
   }
 
-  /** Waits until at most `flightsMax` windows are being written. @throws EtcdOpsError DISK_FAILED when a write has failed. */
+  /**
+   * Waits until at most `flightsMax` buffers are still being written in the background.
+   * @throws EtcdOpsError DISK_FAILED when a write has failed.
+   */
   async settle(flightsMax = 0): Promise<void> {
     await this.#flights?.settle(flightsMax);
   }
@@ -149,7 +155,7 @@ export class PageWriter implements PageSource {
   }
 
   #advance(highWaterMark: number): void {
-    // The block at the old end may have been read before it was written.
+    // Discard the cached block at the previous end of the file, because it may have been read before these pages were written.
     this.#cache.forgetFrom(this.#windowPage * this.pageSize);
     this.#cache.highWaterMark = highWaterMark;
     this.#windowPage = highWaterMark;

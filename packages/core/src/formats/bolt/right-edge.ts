@@ -53,8 +53,9 @@ export class RightEdge {
   }
 
   /**
-   * Appends the rows [fromRow, toRow) of a block: the fast path of a restore.
-   * @throws EtcdOpsError BOLT_DAMAGED when the first key is not above `lastKey` (inside a block they ascend).
+   * Appends the rows [fromRow, toRow) of a block. This is the fast path of a restore.
+   * @throws EtcdOpsError BOLT_DAMAGED if the first key is not above `lastKey`. The other keys are not checked, because rows in a block
+   * always ascend.
    */
   appendRows(block: RowBlock, fromRow: number, toRow: number): void {
     assert(fromRow >= 0 && toRow <= block.rowCount, `rows ${fromRow} to ${toRow} of ${block.rowCount}`);
@@ -65,12 +66,12 @@ export class RightEdge {
   }
 
   /**
-   * Appends the entries [from, to) of another file's leaf, none of them a bucket: the fast path of a rewrite.
-   * @throws EtcdOpsError BOLT_DAMAGED when the first key is not above `lastKey` (inside the leaf the caller knows the order).
+   * Appends the entries [from, to) of another file's leaf. None of them may be a bucket. This is the fast path for rewriting a database.
+   * @throws EtcdOpsError BOLT_DAMAGED if the first key is not above `lastKey`. The caller must ensure that the other keys ascend.
    */
   appendEntries(leaf: LeafView, from: number, to: number): void {
     if (from >= to) return;
-    // Offsets are used instead of views, because two views for each of millions of leaves would be most of a rewrite's allocations.
+    // Use offsets instead of Buffer views. Two views for each of millions of leaves would be most of the allocations in a rewrite.
     const { buffer } = leaf;
     const first = leaf.keyOffset(from);
     this.#requireAbove(buffer, first, first + leaf.keyLength(from));
@@ -114,8 +115,8 @@ function takeInlineEntries(bucket: Bucket, builder: TreeBuilder, dropFrom: Uint8
 }
 
 /**
- * Walks from the root to the leaf where appending continues, and passes the builder everything left of that path: whole subtrees by
- * reference, the leaf by its entries.
+ * Prepares an existing tree for appending. It walks from the root to the leaf where appending continues, and adds everything to the left of
+ * that path to the builder. Whole subtrees are added by their page id, and the leaf is added entry by entry.
  */
 function takeSpineApart(
   pages: PageWriter,
@@ -132,7 +133,7 @@ function takeSpineApart(
     if (spine.length >= TREE_DEPTH_MAX) {
       throw boltDamaged(pages.path, next, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
     }
-    // Subtrees right of the child that can hold dropFrom are removed by leaving them out.
+    // Find the child that can contain `dropFrom`. The children to its right are removed, simply by not passing them to the builder.
     const onPath = dropFrom === undefined ? page.count - 1 : Math.max(0, page.lowerBound(dropFrom) - 1);
     const kept = Array.from({ length: onPath }, (_, child) => child);
     spine.push({

@@ -2,10 +2,13 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { readMetaPages } from './meta.ts';
 
-/** What `snapshot save` appends: a SHA-256. */
+/** The size of the SHA-256 that `etcdctl snapshot save` appends to the database. */
 const TRAILER_BYTES = 32;
 const HEAD_BYTES = 8 * 1024 * 1024;
-/** In binary data, one LF in 256 follows a CR by chance. This many in a row mean that the file was transferred as text. */
+/**
+ * If this many LF bytes in a row each follow a CR, the file was transferred as text. In binary data, only one LF in 256 follows a CR by
+ * chance.
+ */
 const LINE_ENDS_MIN = 8;
 const AGAIN = {
   en: 'Nothing can be restored from this file. Copy or save the snapshot again, or use another copy.',
@@ -13,8 +16,9 @@ const AGAIN = {
 };
 
 /**
- * Detects a snapshot that is empty, truncated or was copied as text. Returns undefined for a complete one, with or without the hash of
- * `etcdctl snapshot save`, and for a file that never was a snapshot. The error calls the file `name`.
+ * Returns an error for a snapshot file that is empty, is truncated or was copied as text. Returns undefined for a complete snapshot, with
+ * or without the hash that `etcdctl snapshot save` appends. It also returns undefined for a file that is not a snapshot at all. `name` is
+ * the file's name in the error message.
  */
 export function transferDamage(path: string, name = path): EtcdOpsError | undefined {
   const { size } = statSync(path);

@@ -13,13 +13,16 @@ import { LeafInProgress } from './leaf-in-progress.ts';
 import { Page, type LeafView } from './page.ts';
 import type { PageWriter } from './page-writer.ts';
 
-/** bbolt's rebalancing panics on a branch with one child, long after the file was opened. */
+/**
+ * The minimum number of children of a branch page. bbolt opens a file in which a branch has one child, but panics later, when it rebalances
+ * that branch.
+ */
 const BRANCH_CHILDREN_MIN = 2;
 
 /**
- * The largest fraction of a leaf that a dense tree leaves unused. With one row of 2.1 kB per page, half of the file would be wasted. A
- * dense leaf adds overflow pages instead, as bbolt's own leaves with large values do, until its last page is full enough. This also makes
- * the size of a tree predictable.
+ * The largest fraction of a leaf that may stay unused in a tree built with `isDense`. Without this limit, rows of 2.1 kB would each take a
+ * 4 KiB page, and half of the file would be wasted. A dense leaf instead grows by overflow pages until its last page is full enough. bbolt
+ * uses overflow pages in the same way for large values. The limit also makes the size of a tree predictable.
  */
 export const DENSE_SLACK_SHARE = 1 / 16;
 
@@ -139,7 +142,7 @@ export class TreeBuilder {
     throw boltDamaged(this.#pages.path, undefined, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
   }
 
-  /** Whether a leaf of `leafBytes` is written before the next entry is added. */
+  /** Returns whether the current leaf, which has `leafBytes`, must be written before an entry of `entryBytes` is added. */
   #endsBefore(leafBytes: number, entryBytes: number): boolean {
     const { pageSize } = this.#pages;
     if (leafBytes + entryBytes <= pageSize || this.#leaf.count === 0) return false;
@@ -149,8 +152,8 @@ export class TreeBuilder {
   }
 
   /**
-   * Adds the data of the entries whose sizes were pushed. Data that fills a whole leaf, or a very large row, is written without being
-   * copied.
+   * Adds the keys and values of the entries whose sizes were recorded with `pushSizes`. Data that fills a whole leaf, or a very large row,
+   * is written without being copied.
    */
   #takeRun(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
@@ -198,7 +201,9 @@ export class TreeBuilder {
     this.#writeBranch(level, waiting.pages.length - BRANCH_CHILDREN_MIN);
   }
 
-  /** Writes a branch over the first `count` children that wait on `level`; it then waits one level higher. */
+  /**
+   * Writes a branch page for the first `count` pages on `level` that have no parent yet. The new branch is added to the next higher level.
+   */
   #writeBranch(level: number, count: number): void {
     const waiting = this.#level(level);
     const keys = waiting.keys.splice(0, count);
@@ -220,8 +225,8 @@ export class TreeBuilder {
   }
 
   /**
-   * Moves the children of the last waiting branch on the next higher level back to `level`, before the children that wait there. This is
-   * needed after entries were dropped, which can leave a single child on a level whose left branch is already complete.
+   * Dissolves the last branch on the next higher level, and moves its children back to the front of `level`. This prevents a branch with a
+   * single child. Dropping entries can leave just one page on `level`, next to a branch that is already complete.
    */
   #takeBack(level: number): void {
     const above = this.#level(level + 1);

@@ -3,9 +3,7 @@ import { promisify } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 const writeLater = promisify(write);
-/**
- * The maximum number of spare buffers, which is as many as are written between two calls of `settle(1)`. Further buffers are not reused.
- */
+/** The maximum number of buffers that are kept for reuse. It equals the number of buffers written between two calls of `settle(1)`. */
 const SPARES_MAX = 4;
 
 /** Buffer for pages on their way to the file. */
@@ -21,8 +19,8 @@ interface Flight {
 }
 
 /**
- * Writes page buffers (windows) to a file in the background, and recycles them afterwards. The bytes of a window in flight do not change,
- * so writing them twice is harmless.
+ * Writes page buffers ("windows") to a file in the background, and reuses the buffers afterwards. A buffer does not change while its write
+ * (its "flight") is pending, so `landNow` can safely write the same buffer again.
  */
 export class WindowFlights {
   readonly #path: string;
@@ -42,7 +40,7 @@ export class WindowFlights {
     return this.#spares.pop();
   }
 
-  /** The window must not be touched until `takeSpare` returns it. */
+  /** Starts writing a buffer in the background. The caller must not use the buffer again until `takeSpare` returns it. */
   send(flight: Flight): void {
     const flying = this.#write(flight).then(
       () => this.#return(flight),

@@ -12,8 +12,8 @@ import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
 /**
- * The size of output chunks. It is below 128 KiB, because services run with malloc settings that mmap every buffer of that size or more
- * (docs/operations/monitoring.md, Memory).
+ * The size of output chunks. It is kept below 128 KiB, because the services' malloc settings would allocate each larger buffer with a
+ * separate mmap call (docs/operations/monitoring.md, Memory).
  */
 const COMPRESSED_CHUNK_BYTES = 64 * 1024;
 const PLAIN_CHUNK_BYTES = 256 * 1024;
@@ -36,7 +36,10 @@ export function compressStream(codec: Codec, level?: number, chunkSize = COMPRES
 }
 
 export interface DecompressOptions {
-  /** The stream fails (OBJECT_DAMAGED) after more plain bytes than this: the guard against compression bombs. */
+  /**
+   * The limit for the decompressed size, which protects against compression bombs. The stream fails with OBJECT_DAMAGED when it is
+   * exceeded.
+   */
   plainBytesMax: number;
 }
 
@@ -48,7 +51,7 @@ export function decompressStream(codec: Codec, options: DecompressOptions): Tran
   const stream = createDecompressor(codec);
   let plainBytes = 0;
   const push = stream.push.bind(stream);
-  // The zlib streams have no output limit (maxOutputLength is for the one-shot calls only).
+  // Enforce the output limit here, because zlib streams have none. `maxOutputLength` applies only to the one-shot functions.
   stream.push = (chunk: Buffer | null): boolean => {
     plainBytes += chunk?.length ?? 0;
     if (plainBytes <= options.plainBytesMax) return push(chunk);

@@ -11,7 +11,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
-/** The most memory that a forged length can cause to be allocated. */
+/** The largest output chunk. It limits how much memory a forged length field can cause to be allocated in advance. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
 
 /** Compresses a block held in memory, by default at level 1. `none` returns the given bytes themselves. */
@@ -29,8 +29,9 @@ export function compressBlock(codec: Codec, bytes: Buffer, level?: number): Buff
 }
 
 /**
- * Decompresses a block that must have exactly `plainBytes` bytes. Memory grows only with the actual data and never beyond `plainBytes`, so
- * a forged length or a compression bomb costs nothing: the caller limits `plainBytes`. `none` returns the given bytes themselves.
+ * Decompresses a block that must have exactly `plainBytes` bytes. The caller must limit `plainBytes`. Memory grows only with the actual
+ * data and never beyond `plainBytes`, so a forged length or a compression bomb does no harm. The codec `none` returns the given buffer
+ * itself.
  * @throws EtcdOpsError OBJECT_DAMAGED when the bytes do not decompress to that length.
  */
 export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number): Buffer {
@@ -44,9 +45,9 @@ export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number)
 }
 
 function inflate(codec: Exclude<Codec, 'none'>, bytes: Buffer, plainBytes: number): Buffer {
-  // zlib refuses a limit of 0, but an empty block has an encoding, too.
+  // Use a limit of at least 1. A compressed block may be empty, but zlib rejects a limit of 0.
   const maxOutputLength = Math.max(plainBytes, 1);
-  // With one spare byte, the whole block fits into one chunk, and need not be copied again.
+  // Make the chunk one byte larger than the block. The whole output then fits into one chunk, and need not be copied again.
   const options = {
     maxOutputLength,
     chunkSize: Math.min(Math.max(plainBytes + 1, constants.Z_MIN_CHUNK), CHUNK_BYTES_MAX),

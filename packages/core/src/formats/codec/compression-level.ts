@@ -1,7 +1,10 @@
 import { constants, type ZlibOptions, type ZstdOptions } from 'node:zlib';
 import type { Codec } from './codec.ts';
 
-/** The default is the fastest level, because snapshots are written far more often than read, and the disk or network is the limit. */
+/**
+ * The default compression level is the fastest one. Snapshots are written far more often than they are read, and the disk or the network is
+ * the bottleneck.
+ */
 export const LEVEL_DEFAULT = 1;
 
 /**
@@ -14,7 +17,10 @@ export function deflateOptions(level: number = LEVEL_DEFAULT): ZlibOptions {
   return { level };
 }
 
-/** Never set nbWorkers: with Node 24 a zstd stream that has workers writes truncated data and reports no error. */
+/**
+ * Returns the zstd options for a level. Never add `nbWorkers`: in Node 24, a zstd stream with workers writes truncated data and reports no
+ * error.
+ */
 export function zstdOptions(level: number = LEVEL_DEFAULT): ZstdOptions {
   return { params: { [constants.ZSTD_c_compressionLevel]: level } };
 }

@@ -1,6 +1,6 @@
 /**
- * Matches the name of old data that was moved aside inside a data directory. This is done when the directory is a mounted volume, and so
- * cannot be renamed itself. A restore still treats the directory as empty.
+ * Matches the name of old data that was moved aside inside a data directory. Old data is moved there when the data directory is a mounted
+ * volume, which cannot be renamed. A restore treats a directory that contains only such entries as empty.
  */
 export const brokenName = /^(?:member|wal)\.(?:broken|lost)-/;
 
@@ -8,8 +8,8 @@ export const brokenName = /^(?:member|wal)\.(?:broken|lost)-/;
 export const WORK_INSIDE = '.etcd-ops.part';
 
 /**
- * Returns whether an entry makes its directory count as occupied, so that a restore refuses it. A new volume already contains some entries
- * of its own.
+ * Returns whether a directory entry prevents a restore into that directory. Some entries do not, such as those that a newly formatted
+ * volume already contains.
  */
 export function occupies(name: string): boolean {
   return name !== 'lost+found' && name !== WORK_INSIDE && !brokenName.test(name);

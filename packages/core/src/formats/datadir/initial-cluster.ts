@@ -16,8 +16,8 @@ const UNIX_URL = /^(unixs?):\/\/([A-Za-z0-9._~-]*(?::[0-9]+)?(?:\/[A-Za-z0-9._~/
 
 /**
  * Parses `m1=http://a:2380,m2=http://b:2380` with the same meaning as etcd's `--initial-cluster`: a repeated name gives a member several
- * URLs, empty parts are skipped, URLs are sorted, and none may occur twice. Members keep the order of their first occurrence. Stricter than
- * etcd for URLs that no peer can dial (no host or port, user, query).
+ * URLs, empty parts are skipped, URLs are sorted, and none may occur twice. Members keep the order of their first occurrence. Unlike etcd,
+ * it rejects URLs that no peer can dial: those without a host or port, and those with a user or query.
  * @throws EtcdOpsError USAGE naming the invalid part.
  */
 export function parseInitialCluster(text: string): MemberSpec[] {

@@ -10,7 +10,7 @@ export interface Member {
   peerUrls: string[];
 }
 
-/** The ids of a bootstrap cluster. */
+/** The cluster id and the member ids of a newly bootstrapped cluster. */
 export interface Membership {
   clusterId: bigint;
   /** Sorted by id, ascending: the order of every list that etcd writes. */
@@ -19,7 +19,8 @@ export interface Membership {
 
 /**
  * Calculates the ids that etcd gives to a new cluster (etcd server/etcdserver/api/membership). A member's id is the first 8 bytes of the
- * SHA-1 over its sorted peer URLs and the token. The cluster's id is the same over all member ids, sorted, 8 bytes each, big endian.
+ * SHA-1 over its sorted peer URLs and the token. The cluster's id is the first 8 bytes of the SHA-1 over all member ids, which are sorted
+ * and encoded as 8 big-endian bytes each.
  * @throws EtcdOpsError USAGE when the members are invalid.
  */
 export function computeMembership(specs: readonly MemberSpec[], token: string): Membership {

@@ -12,9 +12,9 @@ import { WAL_FILE_BYTES } from '../../disk/wal-size.ts';
 export const RESTORED_TERM = 1;
 
 /**
- * Returns a raft term above any that clients of the old cluster have seen. Patroni rejects a lower term until the cluster id changes
- * (StaleEtcdNodeGuard in patroni/dcs/etcd.py). Backups do not record the last term, so the time in milliseconds is used: no cluster holds
- * an election every millisecond.
+ * Returns a raft term above any term that clients of the old cluster have seen. This is needed because Patroni rejects a lower term unless
+ * the cluster id changes (StaleEtcdNodeGuard in patroni/dcs/etcd.py). Backups do not record the last term, so the current time in
+ * milliseconds is used. No real term can be that high, because no cluster holds an election every millisecond.
  */
 export function raisedTerm(nowMs: number, knownTerm = RESTORED_TERM): number {
   return Math.max(Math.floor(nowMs), knownTerm);
@@ -31,8 +31,8 @@ export interface RaftFiles {
 
 /**
  * Encodes the raft log and snapshot of a member of a new cluster, byte for byte as etcd's `snapshot restore` writes them. The raft history
- * contains one committed configuration change per member, followed by a snapshot. A `term` changes only the hard state, as lost
- * elections would.
+ * contains one committed configuration change per member, followed by a snapshot. `term` sets only the term in the hard state, as if
+ * elections had failed. The log entries keep their term.
  */
 export function encodeRaftFiles(
   membership: Membership,
@@ -80,8 +80,9 @@ function beginWal(memberId: bigint, clusterId: bigint): WalEncoder {
 }
 
 /**
- * Writes the data directory of a member that was added to a running cluster and has received nothing yet. With a log, etcd ignores its
- * --initial-cluster flags, so the member joins even where those say `new`. It learns the leader's address from the leader's requests.
+ * Writes the data directory of a member that was added to a running cluster and has received no data yet. The directory contains a WAL, so
+ * etcd ignores its --initial-cluster flags. The member therefore joins the cluster even if --initial-cluster-state is `new`. It learns the
+ * leader's address from the leader's requests.
  */
 export async function writeJoiningMember(
   { memberId, clusterId }: { memberId: bigint; clusterId: bigint },

@@ -3,7 +3,9 @@ import { crc32c } from '../../base/crc32c.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { ProtoError, ProtoMessage, readProto } from './proto-reader.ts';
 
-/** Maximum size. The snapshot may contain etcd's own v2 data, but no maintained cluster has this much of it. */
+/**
+ * The size limit for a raft snapshot file. The file may contain the keys of etcd's v2 API, but no maintained cluster has this much v2 data.
+ */
 const RAFT_SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024;
 const MEMBER_PATH = /^([0-9a-f]{1,16})$/;
 

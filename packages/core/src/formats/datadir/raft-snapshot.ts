@@ -85,7 +85,8 @@ function node(path: string, index: number, valueJson: string, childrenJson: stri
 }
 
 /**
- * Go writes the entries of a map in the order of their names, which differs from the order of the ids when those have different lengths.
+ * Encodes the children of a v2 store node as JSON, sorted by name as Go sorts a map. That differs from the numeric order of member ids when
+ * the ids have different lengths.
  */
 function children(byName: Record<string, string>): string {
   const names = Object.keys(byName).sort();

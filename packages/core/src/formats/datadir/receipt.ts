@@ -3,14 +3,15 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '../../base/atomic-file.ts';
 
 /**
- * File name of the receipt. The file is in `member`, so that one rename publishes it together with the data. etcd lists `member/snap`,
- * `member/wal` and the data directory itself, and warns there of unknown files; it ignores them in `member`.
+ * The file name of the receipt, which records the restore that created a data directory. The file is inside `member`, so the rename that
+ * moves the data into place also moves the receipt. etcd ignores unknown files in `member`, but warns about them in `member/snap`,
+ * `member/wal` and the data directory itself.
  */
 export const RECEIPT_NAME = 'etcd-ops-restored.json';
 /** Maximum size to read, because the file may come from any program. */
 const BYTES_MAX = 4 * 1024 * 1024;
 
-/** Record in a data directory of the restore that created it. */
+/** A file in a data directory that records which restore created the directory. */
 export interface Receipt {
   /** The id of the request, so that another restore into the same directory does not mistake this result for its own. */
   id: string;
@@ -19,8 +20,8 @@ export interface Receipt {
 }
 
 /**
- * Requests a receipt for a restore whose result a caller is waiting for. If the process dies before it can report, the data directories
- * still contain the result.
+ * Asks a restore to write its result to a receipt file in each data directory. If the process dies before it can report to a waiting
+ * caller, the result can still be read from there.
  */
 export interface WantedReceipt<Report> {
   id: string;

@@ -21,18 +21,24 @@ export interface LogEntry {
 /** Everything that can be recovered and verified from the segments of a damaged WAL. */
 export interface SalvagedWal {
   clusterId: bigint | undefined;
-  /** Ascending sequences of entries. Inside a run no entry is missing, and none was replaced in a part that cannot be read. */
+  /**
+   * Sequences ("runs") of consecutive entries, in ascending order. Within a run, no entry is missing, and no entry can have been replaced
+   * by an unreadable part of the log.
+   */
   runs: LogEntry[][];
   /** The highest index that a record shows as committed. */
   commit: number;
   /**
-   * The commit index before the last batch of entries, which a power failure may have left incomplete. etcd syncs each batch before it
-   * writes the next.
+   * The commit index before the last batch of entries. Only the last batch can be incomplete after a power failure, because etcd syncs each
+   * batch before it writes the next.
    */
   syncedCommit: number;
   /** The log was written by a restore, so it begins with a database that was not empty. */
   isRestored: boolean;
-  /** Whether only the zeros that etcd preallocates follow the last record, so that nothing suggests that records were lost at the end. */
+  /**
+   * Whether the last record is followed only by the zeros that etcd preallocates. If so, there is no sign that records were lost at the
+   * end.
+   */
   hasCleanEnd: boolean;
 }
 
@@ -53,8 +59,9 @@ const TYPE_TAG = 0x08;
 const BOOTSTRAP_TERM = 1;
 
 /**
- * Recovers every record with a valid checksum from a damaged etcd WAL, including those after the damage. Each record holds the running CRC
- * up to itself. So the first record after the damage cannot be verified, but its CRC lets the next one be.
+ * Recovers every record with a valid checksum from a damaged etcd WAL, including records after the damage. Each record's CRC continues from
+ * the previous record's CRC. So the first record after the damage cannot be verified, but its stored CRC is used to verify the record after
+ * it.
  */
 export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
   const log = new RunBuilder();
@@ -142,7 +149,7 @@ class RunBuilder {
   #commit = 0;
   #syncedCommit = 0;
   #isRestored = false;
-  /** The committed index at the point where the sequence of entries was interrupted, until the next entry. */
+  /** The commit index at the point where damage interrupted the sequence of entries. It is cleared when the next entry is added. */
   #interruptedAt: number | undefined;
 
   interrupt(): void {
@@ -212,7 +219,9 @@ class RunBuilder {
     else this.#runs.push([entry]);
   }
 
-  /** A later leader may have replaced the uncommitted entries in the part that cannot be read. */
+  /**
+   * Handles a raft term seen in the log. A leader of a later term may have replaced uncommitted entries in the unreadable part of the log.
+   */
   #seeTerm(term: number): void {
     if (this.#interruptedAt !== undefined && term > (this.#last?.term ?? term)) this.#dropAbove(this.#interruptedAt);
   }

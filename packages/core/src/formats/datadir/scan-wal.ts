@@ -41,9 +41,9 @@ export interface ScannedEntry {
 }
 
 /**
- * Reads all segments with the same tolerance as etcd at startup: anything may follow the end of the last segment, and a last record torn by
- * a crash is no damage. Everything before must be valid: frames, the CRC chain across the segments, a single identity, contiguous indexes.
- * Memory is limited by the largest record.
+ * Reads all WAL segments, and tolerates the same defects as etcd does at startup. Any bytes may follow the end of the log in the last
+ * segment, and a crash may have left the last record incomplete. Everything before that must be valid: the frames parse, the CRC continues
+ * across segments, all records name the same member, and the indexes are contiguous. Memory use is bounded by the largest record.
  * @throws EtcdOpsError WAL_DAMAGED with the segment, the offset and the failed check.
  */
 export async function scanWal(
@@ -106,7 +106,10 @@ export function readFrame(source: ByteSource, offset: number): Frame | undefined
   return { record, bytes: WAL_LENGTH_FIELD_BYTES + recordBytes + padding };
 }
 
-/** etcd's rule (wal/decoder.go, isTornEntry): the file ends within the record, or one of the record's sectors contains only zeros. */
+/**
+ * Returns whether a record was only partly written, by etcd's rule (wal/decoder.go, isTornEntry). Either the file ends within the record,
+ * or one of the record's sectors contains only zeros.
+ */
 function isTorn(source: ByteSource, offset: number, error: ProtoError): boolean {
   if (error instanceof FrameBeyondEnd) return true;
   let start = offset + WAL_LENGTH_FIELD_BYTES;
@@ -149,7 +152,7 @@ class WalScan {
     const data = record.optionalBytes(3);
     this.#records++;
     if (type === WAL_RECORD_TYPES.crc) {
-      // The first remaining segment begins with the CRC of the purged ones.
+      // The first segment's CRC cannot be checked, because it continues from older segments that etcd has purged.
       if (this.#crc !== undefined && crc !== this.#crc) {
         throw new ProtoError('the CRC does not continue that of the previous segment');
       }
@@ -224,7 +227,10 @@ class WalScan {
     this.#identity = found;
   }
 
-  /** A new leader may overwrite indexes; after a snapshot from the leader, entries continue above it. */
+  /**
+   * Records the index of a log entry. Indexes need not increase by one: a new leader may overwrite entries, and after a snapshot from the
+   * leader, entries continue above the snapshot's index.
+   */
   #addEntry(index: number): void {
     if (this.#lastIndex === undefined || this.#entriesFrom === undefined || index > this.#lastIndex + 1) {
       this.#entriesFrom = index;

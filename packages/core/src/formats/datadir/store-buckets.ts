@@ -33,7 +33,7 @@ export interface StoreBucketsOptions {
   clearAlarms?: boolean;
 }
 
-/** Keys of the bucket `meta` that are set here; all others (the compact revisions) are kept. */
+/** The keys of the bucket `meta` that a restore sets. All other keys, such as the compact revisions, are kept. */
 const DECIDED_META_KEYS = ['consistent_index', 'term', 'confState'];
 
 /**
@@ -54,8 +54,8 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
 }
 
 /**
- * Returns the target for a database written by this etcd version. It is the same release line, or the latest known line for a newer
- * version.
+ * Returns the etcd release line (major.minor) to restore for, given the etcd version that wrote the database. For a version newer than any
+ * known line, it returns the latest known line.
  */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
@@ -65,12 +65,12 @@ export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
 }
 
 function metaEntries(before: readonly BucketEntry[], membership: Membership, target: EtcdTarget): BucketEntry[] {
-  // Only 3.6 and newer know the storage version. It is dropped for older targets, so that they do not treat the file as prepared by a newer
+  // Drop `storageVersion` for targets before 3.6, which do not know that key. Otherwise they would treat the file as prepared by a newer
   // etcd.
   const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
   const kept = before
     .filter(({ key }) => !dropped.includes(latin1(key)))
-    // 3.6 refuses to boot from a 3.7 file, although only this number differs.
+    // Lower `storageVersion` to the target's version. etcd 3.6 refuses to boot from a 3.7 file, although only this value differs.
     .map((row) => (latin1(row.key) === 'storageVersion' ? notAbove(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
@@ -81,14 +81,17 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
   return sorted(entries);
 }
 
-/** The cluster version is lowered to the target's, because etcd refuses to boot with a higher one as a downgrade. */
+/**
+ * Returns the entries of the bucket `cluster`, with the cluster version lowered to the target's version. etcd treats a higher cluster
+ * version as a downgrade, and refuses to boot.
+ */
 function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): BucketEntry[] {
   return before.map((row) => (latin1(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
 }
 
 /**
- * Lowers a version value (`3.7.0`) to the target's own if it belongs to a later release line, except when the target is the latest one we
- * know.
+ * Lowers a stored version, such as `3.7.0`, to the target release line if it is newer than that line. Nothing is lowered if the target is
+ * the latest line that etcd-ops knows.
  */
 function notAbove(target: EtcdTarget, { key, value }: BucketEntry): BucketEntry {
   const [major = 0, minor = 0] = Buffer.from(value).toString('latin1').split('.').map(Number);

@@ -6,7 +6,8 @@ import type { BucketSink, BucketSource } from './store-buckets.ts';
 /** The default of etcd's --bcrypt-cost. */
 const BCRYPT_COST = 10;
 /**
- * The highest bcrypt cost that is compared. Each step doubles the time of a comparison, and a hash in a backup can have any cost up to 31.
+ * The highest bcrypt cost for which a password is compared with a hash. The limit is needed because each step doubles the time, and a hash
+ * in a backup can have any cost up to 31.
  */
 const COMPARED_COST_MAX = 14;
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;

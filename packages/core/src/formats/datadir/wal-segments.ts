@@ -38,7 +38,10 @@ export function listWalSegments(walDir: string): WalSegment[] {
   return segments;
 }
 
-/** Returns the segments from the one that holds an entry. Each begins with the running CRC and the identity, so older ones are not needed. */
+/**
+ * Returns the segment that holds the entry at `index`, and all later segments. Older segments are not needed, because each segment begins
+ * with the running CRC and the member's ids.
+ */
 export function segmentsFrom(segments: readonly WalSegment[], index: number): WalSegment[] {
   const position = segments.findLastIndex(({ firstIndex }) => firstIndex <= index);
   return segments.slice(Math.max(0, position));

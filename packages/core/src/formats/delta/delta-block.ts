@@ -47,7 +47,8 @@ export function encodeBlock(
     });
   }
   const compressed = compressBlock(block.codec, block.plain, compressionLevel);
-  // A block that would not shrink is stored uncompressed. So stored bytes never exceed plain ones, which limits every read.
+  // Store a block uncompressed if compression would not shrink it. A reader can then rely on the stored size never exceeding the
+  // uncompressed size.
   const codec = compressed.length < block.plain.length ? block.codec : 'none';
   const stored = codec === 'none' ? block.plain : compressed;
   const header = Buffer.alloc(BLOCK_HEADER_BYTES);
@@ -128,8 +129,8 @@ export function checkStoredBlock(
 }
 
 /**
- * Decodes the block at the start of `bytes`, which must hold it with its padding. The plain bytes of an uncompressed block are a view. With
- * `crc: false` the CRC of its stored bytes is not computed, which suits a caller that compares all of them with others.
+ * Decodes the block at the start of `bytes`, which must contain the whole block and its padding. For an uncompressed block, the result is a
+ * view of `bytes`. `crc: false` skips the CRC of the stored bytes, for a caller that compares every byte with another copy anyway.
  * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function decodeBlock(

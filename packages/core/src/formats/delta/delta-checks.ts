@@ -51,7 +51,7 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
     if (location.offset !== offset) {
       throw damagedDelta(footer.index.offset, `a rows block must begin at ${offset} and not at ${location.offset}`);
     }
-    // A revision may be split over blocks, so the first one of a block may be the last one of the block before it.
+    // A revision may be split over blocks, so a block may begin with the same revision that the previous block ended with.
     const follows =
       location.firstRevision === last + 1 || (location.firstRevision === last && offset > DELTA_HEADER_BYTES);
     if (

@@ -21,8 +21,8 @@ export async function digestOfRevisionIn(
 }
 
 /**
- * Hashes the rows of a range of revisions, to compare two deltas however their rows are divided into blocks. It hashes many rows per call,
- * which is faster than a RevisionDigest. The result is never stored.
+ * Hashes the rows of a range of revisions, in order to compare two deltas. The hash does not depend on how the rows are divided into
+ * blocks. It is faster than a RevisionDigest, because it hashes many rows per call. The result is never stored.
  */
 export async function digestOfSpan(
   reader: DeltaReader,
@@ -36,7 +36,8 @@ export async function digestOfSpan(
     const [first, end] = [block.firstRowAbove(from - 1), block.firstRowAbove(to)];
     const lengths = new Uint32Array(end - first);
     for (let row = first; row < end; row++) {
-      // A deletion and a put may have the same bytes; only the boundary between key and value differs.
+      // Also hash each row's length and whether it is a delete. A delete and a put can consist of the same bytes, with only the boundary
+      // between key and value differing.
       lengths[row - first] = (offsets[row + 1]! - offsets[row]!) * 2 + (block.isTombstone(row) ? 1 : 0);
     }
     bytes.update(data.subarray(offsets[first], offsets[end]));
@@ -55,7 +56,7 @@ export async function firstDifference(
   const agree = async (part: RevisionSpan): Promise<boolean> =>
     (await digestOfSpan(one, part, signal)) === (await digestOfSpan(other, part, signal));
   if (await agree(span)) return undefined;
-  // They agree up to `low - 1`, but not up to `high`.
+  // Use a binary search. Throughout, the two deltas agree up to revision `low - 1`, and differ at or before `high`.
   let [low, high] = [span.from, span.to];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);

@@ -33,7 +33,9 @@ import { RowSequence } from './row-sequence.ts';
 export interface FinishedDelta {
   bytes: Buffer;
   facts: DeltaFacts;
-  /** Computed at the first access: only encryption and the comparison with another delta need it. */
+  /**
+   * The hash of the delta's content. It is computed on first access, because it is needed only for encryption and for comparing two deltas.
+   */
   readonly contentSha256: string;
 }
 
@@ -108,8 +110,8 @@ export class DeltaEncoder {
   }
 
   /**
-   * Records that `revision` and all earlier ones had been seen at `observedMs`. The times in a delta never decrease, so after a clock was
-   * set back, the latest known time is used instead. If one revision gets several times, the first one applies.
+   * Records that `revision` and all earlier ones had been seen at `observedMs`. The times in a delta never decrease, so if the clock was
+   * set back, the latest time recorded so far replaces `observedMs`. If one revision gets several times, the first one applies.
    */
   addTime(revision: number, observedMs: number): void {
     assert(Number.isSafeInteger(observedMs) && observedMs > 0, 'an observed time is milliseconds since the epoch');
@@ -163,7 +165,8 @@ export class DeltaEncoder {
       bytes,
       facts,
       get contentSha256() {
-        // Does not refer to the local `bytes`, which would keep them in memory after the caller has released them.
+        // Use `this.bytes` and not the local variable `bytes`. Capturing that variable would keep the delta in memory after the caller has
+        // released it.
         assert(contentSha256 !== undefined || this.bytes.length > 0, 'the content is gone, and it was not hashed');
         return (contentSha256 ??= contentSha256Of(this.bytes, facts));
       },
@@ -210,7 +213,7 @@ export class DeltaEncoder {
     return { offset, length: this.#writeBlock({ type, codec, plain, items, firstRevision, lastRevision }) };
   }
 
-  /** Returns the length of block header and stored bytes. It takes over `block.plain`. */
+  /** Writes a block, and returns the length of its header and stored bytes. The caller must not use `block.plain` afterwards. */
   #writeBlock(block: BlockInput): number {
     if (block.type !== 'index') this.#content?.add(block.type, block.plain);
     const { header, stored, padding } = encodeBlock(block, this.#identity.compressionLevel);

@@ -70,8 +70,9 @@ export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
 }
 
 /**
- * Decodes the last 224 bytes of a delta of `totalBytes` bytes. With this one range request, a watcher finds the revision at which to resume
- * and its digest. The footer's own CRC is verified. The SHA-256 is only returned, and is verified by DeltaReader.verify and decodeDelta.
+ * Decodes the last 224 bytes of a delta of `totalBytes` bytes. A watcher service needs only these bytes to find the revision at which to
+ * resume capturing, and the digest of that revision. The footer's own CRC is verified. The SHA-256 is only returned, and is verified by
+ * DeltaReader.verify and decodeDelta.
  * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
  */
 export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {

@@ -3,7 +3,8 @@ import type { Codec } from '../codec/codec.ts';
 
 /**
  * A delta is an incremental backup with the MVCC rows of consecutive revisions. Its layout is: header, rows blocks, leases, times, index,
- * footer, SHA-256. docs/internals/FORMAT.md holds the byte tables: change both or neither, and only with a new version.
+ * footer, SHA-256. docs/internals/FORMAT.md documents the byte layout. Any change needs a new format version, and must also be made in that
+ * document.
  */
 export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
@@ -26,7 +27,10 @@ export const DELTA_BYTES_MAX = 2 ** 31 - 1;
 /** The smallest delta has a header, one rows block, an index of one entry and the tail. */
 export const DELTA_BYTES_MIN = DELTA_HEADER_BYTES + 2 * BLOCK_HEADER_BYTES + INDEX_ENTRY_BYTES + DELTA_TAIL_BYTES;
 
-/** As in PNG: the high bit, both line ends and the end-of-file byte reveal a transfer that damaged the file. */
+/**
+ * The signature at the start of a delta. Like PNG's signature, it has a non-ASCII byte, CR LF, an end-of-file character and LF, so a
+ * transfer in text mode changes it.
+ */
 export const HEADER_MAGIC = Buffer.from('89454f440d0a1a0a', 'hex');
 export const FOOTER_MAGIC = Buffer.from('89454f460d0a1a0a', 'hex');
 export const BLOCK_MAGIC = Buffer.from('BLK1', 'latin1');
@@ -36,7 +40,10 @@ export type BlockType = keyof typeof BLOCK_TYPES;
 
 export interface DeltaIdentity {
   clusterId: bigint;
-  /** Numbers the histories of a cluster from 1. A restore begins a new one, in which revisions may repeat. */
+  /**
+   * The number of the cluster's timeline, counted from 1. A restore begins a new timeline, in which earlier revision numbers may be used
+   * again.
+   */
   timeline: number;
   /** The epoch of the daemon that wrote the delta, as 32 lower-case hex digits. */
   epoch: string;
@@ -98,7 +105,10 @@ export function paddingAt(offset: number): number {
   return -offset & (BLOCK_ALIGNMENT_BYTES - 1);
 }
 
-/** Reads a u64 that must fit a double exactly. `base` is the object offset of `bytes`, for the message. */
+/**
+ * Reads a u64, which must be small enough for a JavaScript number to hold exactly. `base` is the offset of `bytes` in the delta, for the
+ * error message.
+ */
 export function readSafeUint64(bytes: Buffer, offset: number, base: number): number {
   const value = bytes.readUInt32LE(offset + 4) * 0x1_0000_0000 + bytes.readUInt32LE(offset);
   if (!Number.isSafeInteger(value)) throw damagedDelta(base + offset, 'a number is larger than 2^53');

@@ -54,7 +54,9 @@ export interface RowBlockRange {
   signal?: AbortSignal | undefined;
 }
 
-/** The end of the object is fetched in one read of this size: the tables of a usual delta lie within it. */
+/**
+ * The size of the first read, which fetches the end of the delta. It is usually enough for the footer, the index, the leases and the times.
+ */
 const TAIL_READ_BYTES = 64 * 1024;
 /** Adjacent blocks are downloaded together, up to this size. */
 const ROWS_READ_BYTES = 4 * 1024 * 1024;
@@ -212,7 +214,7 @@ async function* readBlocks(
   const fill = (count: number): void => {
     while (ahead.length < count && next < runs.length) {
       const reading = read(runs[next++]!);
-      // A failure of this read is thrown later, if its result is ever needed.
+      // Avoid an unhandled rejection. If this read fails, the error is thrown later, when its result is awaited.
       reading.catch(() => undefined);
       ahead.push(reading);
     }

@@ -19,7 +19,8 @@ export function encodeTimes(times: readonly ObservedTime[]): Buffer {
 }
 
 /**
- * Decodes the times block. Times must ascend: revisions strictly, milliseconds not falling. `base` is where the block lies in the object.
+ * Decodes the times block. The revisions must strictly ascend, and the times must never decrease. `base` is the block's offset in the
+ * delta.
  */
 export function decodeTimes(bytes: Buffer, base: number): ObservedTime[] {
   if (bytes.length % TIME_ENTRY_BYTES !== 0) throw damagedDelta(base, 'the times block has a broken entry');

@@ -12,7 +12,7 @@ export interface RowBatch {
 
 /**
  * Splits a sequence of rows into blocks of about 256 KiB. The block boundaries depend only on the rows, and not on how they were batched,
- * so two uploaders that received the same rows in different frames write the same bytes.
+ * so two uploaders write the same bytes even if they received the rows in different NATS messages.
  */
 export class RowBatcher {
   readonly #entries = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);
@@ -45,7 +45,7 @@ export class RowBatcher {
     }
   }
 
-  /** Returns the remaining rows; only when `pendingBytes` is above 0. */
+  /** Returns the remaining rows as a block. Call it only when `pendingBytes` is above 0. */
   take(): RowBatch {
     const plain = Buffer.allocUnsafe(this.#plainBytes);
     plain.writeUInt32LE(this.#rowCount, 0);

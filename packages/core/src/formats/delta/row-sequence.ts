@@ -55,7 +55,10 @@ export class RowSequence {
     return this.#digest?.hex() ?? '';
   }
 
-  /** Only the last revision of the added rows is hashed: a hash for each revision would cost more than everything else. */
+  /**
+   * Hashes the last revision of the added rows. Earlier revisions are skipped, because hashing each one would cost more than all the other
+   * checks together.
+   */
   #digestLast(block: RowBlock, fromRow: number, toRow: number, main: Revision): void {
     if (fromRow === toRow) return;
     if (main !== this.lastRevision || this.#digest === undefined) this.#digest = new RevisionDigest();

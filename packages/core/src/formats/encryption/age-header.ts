@@ -35,7 +35,8 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   const encrypter = new Encrypter();
   let fileKey: Uint8Array | undefined;
   for (const text of recipients.texts) encrypter.addRecipient(text);
-  // This pseudo-recipient captures the file key and adds our stanza. Encrypting an empty payload then yields the header.
+  // Add a dummy recipient, which receives the file key from the library and adds our metadata stanza. Encrypting an empty payload then
+  // produces just the header.
   encrypter.addRecipient({
     wrapFileKey: (key: Uint8Array) => {
       fileKey = key.slice();

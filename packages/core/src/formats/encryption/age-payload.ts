@@ -1,7 +1,10 @@
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/** Source: the age specification (age-encryption.org/v1), section Payload: STREAM with ChaCha20-Poly1305. */
+/**
+ * The size of a plaintext chunk in an age file. Source: the age specification (age-encryption.org/v1), section Payload: STREAM with
+ * ChaCha20-Poly1305.
+ */
 export const AGE_CHUNK_BYTES = 64 * 1024;
 export const AGE_TAG_BYTES = 16;
 export const AGE_NONCE_BYTES = 16;
@@ -32,7 +35,7 @@ export function plainBytesOf(sealedBytes: number): number {
 
 /** Encrypts or decrypts one payload chunk by chunk. */
 export class AgePayload {
-  // The key object is created once, because creating it and a new nonce for each chunk would add half of the cost of encrypting the chunk.
+  // The key object is created only once. Creating a key object and a nonce for each chunk would make encryption 50 % slower.
   readonly #key: KeyObject;
   readonly #nonce = new Uint8Array(LAST_FLAG_OFFSET + 1);
   readonly #counter = new DataView(this.#nonce.buffer);
@@ -57,7 +60,7 @@ export class AgePayload {
   open(sealed: Buffer, index: number, last: boolean): Buffer {
     const end = sealed.length - AGE_TAG_BYTES;
     if (end < 0 || sealed.length > SEALED_CHUNK_BYTES) throw damagedAge(`chunk ${index} of its payload is truncated`);
-    // An empty last chunk would be a second encoding of the same plain bytes, so it is refused.
+    // Reject an empty last chunk after other chunks. Allowing it would give the same plaintext two valid encodings.
     if (last && end === 0 && index > 0) throw damagedAge('its payload ends with an empty chunk');
     const decipher = createDecipheriv(CIPHER, this.#key, this.#nonceOf(index, last), TAG);
     decipher.setAuthTag(sealed.subarray(end));
@@ -71,7 +74,7 @@ export class AgePayload {
     return plain;
   }
 
-  /** The result is valid until the next call. */
+  /** Returns the nonce for a chunk. The buffer is reused, so it is valid only until the next call. */
   #nonceOf(index: number, last: boolean): Uint8Array {
     this.#counter.setUint32(COUNTER_HIGH_OFFSET, Math.floor(index / 2 ** 32));
     this.#counter.setUint32(COUNTER_LOW_OFFSET, index % 2 ** 32);

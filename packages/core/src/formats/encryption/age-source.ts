@@ -53,7 +53,7 @@ export interface OpenedAgeSource extends ByteSource {
 
 /**
  * Opens an encrypted source for random access to its plaintext. Only the chunks that contain the requested bytes are downloaded, and each
- * is authenticated. The last chunk is marked as the last, which also authenticates the size.
+ * is authenticated. age marks the last chunk, so a truncated file also fails authentication.
  * @throws EtcdOpsError IDENTITY_MISSING naming the object, OBJECT_DAMAGED, and errors of the source.
  */
 export async function openAgeSource(

@@ -5,7 +5,10 @@ import { FINGERPRINT, RECIPIENTS_MAX } from './recipients.ts';
 import { SEALED_DIGEST } from './sealed-digest.ts';
 import { lazily } from '../../base/lazily.ts';
 
-/** A sealed digest is a salted scrypt hash of a digest. It allows a comparison, but makes guessing the encrypted content expensive. */
+/**
+ * The schema of a "sealed" digest, which is a salted scrypt hash of a digest. It can be compared with a known digest, but makes guessing
+ * the encrypted content expensive.
+ */
 const sealedField = lazily(() => z.string().regex(SEALED_DIGEST));
 
 /** The unencrypted metadata of a delta. It has only what a daemon without the private key needs to resume after that delta. */
@@ -17,9 +20,15 @@ const deltaFactsSchema = lazily(() =>
     lastRevision: revisionField(),
     /** Size of the delta before encryption. */
     plainBytes: countField(),
-    /** The sealed `deltaContentSha256`, which shows whether a delta from another uploader has the same content. */
+    /**
+     * The hash of the delta's content (`deltaContentSha256`), sealed with scrypt. It shows whether a delta from another uploader has the
+     * same content.
+     */
     content: sealedField(),
-    /** Sealed RevisionDigest of the rows of `lastRevision`: shows whether the cluster continues from there. */
+    /**
+     * The RevisionDigest of the rows of `lastRevision`, sealed with scrypt. It shows whether the cluster's history continues from this
+     * delta.
+     */
     lastRevisionDigest: sealedField(),
   }),
 );

@@ -2,7 +2,10 @@ import { invalidKeys } from './key-file.ts';
 
 /** One piece of a word, or the space between words. Quotes and backslashes work as in a POSIX shell; nothing is expanded. */
 const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\\(?<escaped>[^])|(?<plain>[^\s'"\\]+)/y;
-/** These characters have a meaning in a shell, so a command that contains them was written for one. */
+/**
+ * Matches characters that have a special meaning in a shell. A command that contains them unquoted is rejected, because it is not run by a
+ * shell.
+ */
 const OF_SHELL = /[|;&<>`$]/;
 const NO_SHELL = {
   en: 'The command is not run by a shell. If you need pipes or variables, put them into a script and specify the script. To use the character literally, quote it.',
@@ -59,7 +62,7 @@ function listedWords(text: string): string[] {
       return words as string[];
     }
   } catch {
-    // Reported below: the parser's message would quote the text.
+    // Ignore the parser's error, because its message would quote the text, which may contain a token. The failure is reported below.
   }
   throw invalidKeys(
     {

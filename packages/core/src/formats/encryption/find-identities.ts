@@ -10,12 +10,15 @@ export interface FoundIdentity {
 const FILLER = /\\+[nrt]|<br ?\/?>|&nbsp;|[\s\p{Cf}>"'`\\|-]/gu;
 /** Classic and post-quantum (PQ) age keys are 32 bytes in Bech32: 52 characters and a checksum of 6 (https://c2sp.org/age). */
 const IDENTITY = /AGESECRETKEY(PQ)?1((?:(?!AGESECRETKEY)[A-Z\d]){1,58})/g;
-/** Bech32 does not use these characters, so in a key that was typed from paper they are replaced by their look-alikes. */
+/**
+ * Corrections for a key that was typed from paper. Bech32 does not use these characters, so each is replaced by the valid character that
+ * looks like it.
+ */
 const LOOK_ALIKES: Readonly<Record<string, string>> = { O: '0', I: 'L', 1: 'L', B: '8' };
 
 /**
- * Finds the private keys in any text. Keys in comments are used only if there is no other key. A key may have been commented out on
- * purpose, but a file that has lost its line breaks is one long comment.
+ * Finds the private keys in any text. A key in a comment may have been commented out on purpose, so it is used only if there is no other
+ * key. Such keys are not ignored completely, because a key file that has lost its line breaks is one long comment.
  */
 export function findIdentities(text: string): FoundIdentity[] {
   const lines = text.split('\n').map((line) => ordinaryWidth(line).replaceAll(FILLER, '').toUpperCase());

@@ -26,14 +26,17 @@ export class Identities {
   /** The matching public keys, and their fingerprints. */
   readonly recipients: readonly string[];
   readonly fingerprints: readonly string[];
-  /** The public keys that new backups may be encrypted to: those that a key file lists, or else those of its own keys. */
+  /**
+   * The public keys that new backups may be encrypted to. They are the "confirmed recipients" that a key file lists. Without such a list,
+   * they are the public keys of the file's private keys.
+   */
   readonly confirmed: readonly string[];
   readonly #secrets: readonly string[];
-  /** Reused, because it has already derived the public keys. */
+  /** The decrypter is cached, because creating one derives all public keys again. */
   #decrypter: Promise<Decrypter> | undefined;
   /**
-   * The decrypted file keys, by the hash of their headers. A command opens each delta several times, and a key exchange costs more than
-   * decrypting a small delta.
+   * A cache of decrypted file keys, by the hash of their age headers. A command opens each delta several times, and decrypting a file key
+   * costs more than decrypting a small delta.
    */
   readonly #fileKeys = new Map<string, Uint8Array>();
 
@@ -106,7 +109,7 @@ export class Identities {
     return new Identities(secrets, recipients, confirmed);
   }
 
-  /** Returns the identities of these public keys. */
+  /** Returns only the private keys that match the given public keys. */
   only(recipients: readonly string[]): Identities {
     const isKept = (_: string, index: number): boolean => recipients.includes(this.recipients[index]!);
     return new Identities(this.#secrets.filter(isKept), this.recipients.filter(isKept));
@@ -142,13 +145,13 @@ export class Identities {
   }
 
   /**
-   * Repeats the attempt to find out whether no identity fits or the header is damaged: the library distinguishes these only in its message
-   * text.
+   * Finds out why decryption failed: either no private key matches, or the header is damaged. It has to try again, because the library
+   * distinguishes the two cases only in its message text.
    */
   async #whyNot(header: Uint8Array): Promise<Unwrapped> {
     const decrypter = await this.#newDecrypter();
     let missed = false;
-    // Called last, and only when no other identity fits.
+    // The library calls this dummy identity last, and only if no real identity matches.
     decrypter.addIdentity({
       unwrapFileKey: () => {
         missed = true;
@@ -201,7 +204,10 @@ function placeOf(name: string, line: number): LocalizedText {
   return { en: `${name}, line ${line}`, zh: `${name} 第 ${line} 行` };
 }
 
-/** Throws an error that says what a text without a private key contains instead, based on its first line that is not a comment. */
+/**
+ * Throws the error for a key file that has no private key. The error says what the file contains instead, based on its first line that is
+ * not a comment.
+ */
 function refuseKeyless(name: string, whole: string): never {
   const lines = whole.split('\n').map(plainValue);
   const index = lines.findIndex((line) => line !== '' && !line.startsWith('#'));

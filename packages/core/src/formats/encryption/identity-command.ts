@@ -19,7 +19,7 @@ export interface KeyText {
   name: string;
 }
 
-/** Caches each command's output in memory for the life of the process, because a key service bills and audits each call. */
+/** Caches each command's output in memory for the life of the process, because a key management service charges for and logs each call. */
 const answers = new Map<string, Promise<KeyText>>();
 
 /**
@@ -105,8 +105,8 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   const isAtTerminal = process.stdin.isTTY && process.stderr.isTTY;
   const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  // At a terminal, the program's prompts are shown to the user. Elsewhere its standard error is kept out of our log. The module is loaded
-  // only here, because loading takes a millisecond and most commands start no program.
+  // At a terminal, the program's standard error is shown, so that the user sees its prompts. Otherwise it is captured, and kept out of our
+  // log. node:child_process is loaded only here, because loading takes a millisecond and most commands start no program.
   const { spawn } = process.getBuiltinModule('node:child_process');
   const child = spawn(program, args, {
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],

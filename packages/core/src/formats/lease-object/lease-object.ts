@@ -23,8 +23,8 @@ export const LEASE_OBJECT_BYTES_MAX =
 const LEASE_OBJECT_BYTES_MIN = HEADER_BYTES + BLOCK_HEADER_BYTES + SHA256_BYTES;
 
 /**
- * A small backup object that holds only lease TTLs. They normally go into a delta, but a delta needs at least one write. This object stores
- * those that were learned after `revision`, when no write followed.
+ * A small backup object that holds only lease TTLs. Lease TTLs are normally stored in a delta, but a delta needs at least one write to a
+ * key. This object stores the TTLs that were read after `revision`, if no write followed.
  */
 export interface LeaseObject {
   clusterId: bigint;
@@ -32,7 +32,7 @@ export interface LeaseObject {
   revision: number;
   /** When that revision was captured, in milliseconds since the epoch. */
   observedMs: number;
-  /** In the order in which they were learned. */
+  /** The lease records, in the order in which they were read from etcd. */
   records: readonly LeaseRecord[];
 }
 

@@ -76,6 +76,6 @@ async function checkPages(
       if (rootPage === rows?.rootPage) onRows(leaf);
     },
   });
-  // The few rows of an inline bucket lie in the page of its parent.
+  // An inline bucket has no pages of its own, so the page check did not report its rows. Pass them on here.
   if (rows?.rootPage === 0) for (const leaf of rows.leaves()) onRows(leaf);
 }

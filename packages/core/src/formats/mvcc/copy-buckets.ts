@@ -11,7 +11,10 @@ interface Entry {
   value: Buffer;
 }
 
-/** Keys for a requested and a finished compaction. Source: etcd server/storage/mvcc/util.go, kvstore_compaction.go. */
+/**
+ * The keys in the bucket `meta` that hold the revisions of the last finished and the last requested compaction. Source: etcd
+ * server/storage/mvcc/util.go, kvstore_compaction.go.
+ */
 const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
 const META = 'meta';
 

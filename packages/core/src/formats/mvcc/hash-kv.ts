@@ -17,7 +17,7 @@ export interface HashKVOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Two hashes are comparable only if both revisions are equal, too. */
+/** The result of a HashKV. Two hashes can be compared only if they have the same revision and the same compact revision. */
 export interface HashKVResult {
   hash: number;
   revision: Revision;
@@ -92,11 +92,15 @@ function isFiltered(
   superseded: SupersededRows,
 ): boolean {
   if (superseded.has(ordinal)) return true;
-  // 3.4.34, 3.5.16 and newer leave a tombstone at the compact revision itself in the file; older ones never have one.
+  // etcd 3.4.34, 3.5.16 and newer keep a tombstone that is exactly at the compact revision, while older versions remove it. HashKV skips
+  // that tombstone.
   return isTombstoneRow(leaf, entry) && rowMain(leaf, entry) === range.compactRevision;
 }
 
-/** Continues a hash with the entries [from, to) of a leaf: their keys and values. They are contiguous in a page, so one call hashes many. */
+/**
+ * Adds the keys and values of the entries [from, to) of a leaf to a hash. The entries are contiguous in a page, so they are hashed
+ * together.
+ */
 export function hashEntries(leaf: LeafView, from: number, to: number, hash: number): number {
   if (leaf.contiguous) return from < to ? crc32c(leaf.run(from, to), hash) : hash;
   for (let entry = from; entry < to; entry++) hash = crc32c(leaf.value(entry), crc32c(leaf.key(entry), hash));

@@ -33,7 +33,7 @@ export class KeyTable {
     this.#words[slot] = value + 1;
   }
 
-  /** Adds a key that `find` did not find; `value` < 2^32 - 1. */
+  /** Adds a key that `find` did not find. `value` must be below 2^32 - 1. */
   insert(hash: KeyHash, value: number): void {
     const index = hash.high >>> SEGMENT_SHIFT;
     let words = this.#segments[index]!;
@@ -58,7 +58,7 @@ export class KeyTable {
   }
 }
 
-/** Finds the key, or the free slot where it would be: the index of its first word. */
+/** Returns the index of the first word of the key's slot. If the key is absent, it returns the free slot where the key would go. */
 function probe(words: Uint32Array, high: number, low: number): number {
   const slots = words.length / SLOT_WORDS;
   let slot = (low & (slots - 1)) * SLOT_WORDS;

@@ -9,7 +9,10 @@ const CHUNK_SHIFT = 17;
 const CHUNK_UNITS = 1 << CHUNK_SHIFT;
 /** A record is `position f64 | row bytes u32 | key bytes u32 | key`. */
 const HEADER_UNITS = 2;
-/** Larger records are rounded up to one of eight sizes for each power of two, so that a freed one is likely to be used again. */
+/**
+ * Records of up to this many units are allocated with their exact size. Larger records are rounded up to one of eight sizes for each power
+ * of two, so that freed records are likely to be reused.
+ */
 const EXACT_UNITS_MAX = 32;
 const FIRST_SLOTS = 1024;
 /** A slot is `address + 1 (0: free) | hash`. */
@@ -136,7 +139,7 @@ export class LiveRows {
     }
     if (this.#usedUnits + units > CHUNK_UNITS) {
       requireMemory(CHUNK_UNITS * UNIT_BYTES, this.#chunks.length * CHUNK_UNITS * UNIT_BYTES);
-      // A record that is larger than a chunk gets a longer one to itself.
+      // A record that does not fit into a normal chunk gets a larger chunk of its own.
       const memory = new ArrayBuffer(Math.max(units, CHUNK_UNITS) * UNIT_BYTES);
       this.#chunks.push({
         bytes: new Uint8Array(memory),
@@ -150,7 +153,10 @@ export class LiveRows {
     return address;
   }
 
-  /** Frees a slot and moves later entries of its run back, so that no search ends early. Source: Knuth, TAOCP 6.4, algorithm R. */
+  /**
+   * Frees a slot, and moves the following colliding entries back to close the hole. Otherwise a lookup would stop at the hole. Source:
+   * Knuth, TAOCP 6.4, algorithm R.
+   */
   #vacate(first: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;

@@ -46,6 +46,6 @@ export function leaseOfRow(leaf: LeafView, entry: number): bigint {
     if ((tag & 7) === 2) offset += number;
     else if ((tag & 7) !== 0) return scanKeyValue(leaf.value(entry)).lease;
   }
-  // A length that reaches outside the value is damage, which the general scanner reports.
+  // If a field extends past the end of the value, the row is damaged. `scanKeyValue` then throws the error.
   return offset === end ? 0n : scanKeyValue(leaf.value(entry)).lease;
 }

@@ -33,7 +33,7 @@ export function* rowsAbove(
   const builder = new RowBlockBuilder();
   for (const leaf of bucket.leaves({ fromKey: encodeRevisionKey(after + 1) })) {
     let ended = false;
-    // Blocks are yielded between leaves only: the consumer may read the file, which invalidates a leaf's views.
+    // Yield blocks only between leaves. The consumer may read the file, and that would invalidate the data of the current leaf.
     for (let entry = leaf.first; entry < leaf.count && !ended; entry++) {
       ended = rowMain(leaf, entry) > upTo;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
@@ -46,7 +46,7 @@ export function* rowsAbove(
   if (builder.rowCount > 0) yield parse(file, builder);
 }
 
-/** Parsing checks order and shape: an error here means a damaged file. */
+/** Parses the collected rows as a block, which checks their order and format. An error here means that the database file is damaged. */
 function parse(file: BoltFile, builder: RowBlockBuilder): RowBlock {
   try {
     return RowBlock.parse(builder.take());

@@ -43,9 +43,9 @@ export interface RevisionRange {
 }
 
 /**
- * Finds the rows at or below the compact revision that etcd's HashKV skips: those that are no longer current at `revision`. There is one
- * exception. If no key at all exists at `revision`, etcd hashes every row that it still has. Then only the rows that compaction removes are
- * marked, so that an unfinished compaction gives the same hash as a finished one.
+ * Finds the rows at or below the compact revision that etcd's HashKV skips. Normally these are the rows that are no longer current at
+ * `revision`. The exception is when no key at all exists at `revision`: etcd then hashes every row that it still has. In that case, only
+ * the rows that compaction removes are marked, so that an unfinished compaction gives the same hash as a finished one.
  */
 export async function findSupersededRows(
   bucket: Bucket,
@@ -92,7 +92,9 @@ export async function markSupersededRows(
   return { superseded, lastIsPut };
 }
 
-/** Returns whether any key exists that has rows only above the compact revision. It is called only if no other key exists. */
+/**
+ * Returns whether a key that was first written after the compact revision still exists. It is called only if none of the older keys exists.
+ */
 async function anyAliveAbove(bucket: Bucket, range: RevisionRange, yielder: Yielder): Promise<boolean> {
   const states = new KeyTable();
   const hash = new KeyHash();

@@ -14,7 +14,10 @@ import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, writeRevisionKey, ty
  */
 export const ROW_BLOCK_COUNT_BYTES = 4;
 export const ROW_ENTRY_BYTES = 4;
-/** etcd limits a value by its request size, bbolt to 2^31 - 2. Anything larger than this is damage. */
+/**
+ * The largest valid value. Any larger length means that the block is damaged. etcd limits a value by its request size, and bbolt to 2^31 -
+ * 2 bytes.
+ */
 const ROW_VALUE_BYTES_MAX = 2 ** 30;
 
 /** Initial allocation of a builder. */
@@ -25,8 +28,8 @@ const DATA_BYTES_KEPT = 4096;
 const KEPT_SHARE = 4;
 
 /**
- * Collects rows in revision order, and encodes them. `take` empties the builder for reuse. A fleet has one builder per cluster, so the
- * builder of an idle cluster keeps little memory.
+ * Collects rows in revision order, and encodes them. `take` empties the builder for reuse. An idle builder keeps little memory, which
+ * matters because a fleet has one builder per cluster.
  */
 export class RowBlockBuilder {
   #entries = new Uint32Array(0);
@@ -217,7 +220,10 @@ export class RowBlock {
   }
 }
 
-/** All digests share it, because a small buffer of each open watch would keep 64 KB of Node's pool alive. */
+/**
+ * A scratch buffer for length fields, shared by all digests. If each open watch allocated its own small buffer, each could keep 64 KB of
+ * Node's buffer pool alive.
+ */
 const LENGTH = Buffer.alloc(4);
 
 /**
@@ -242,7 +248,10 @@ export class RevisionDigest {
   }
 }
 
-/** This avoids `Buffer.compare`, because adjacent keys differ within a few bytes and a native call costs ten times as much. */
+/**
+ * Compares two revision keys byte by byte. `Buffer.compare` would cost ten times as much, because it is a native call and adjacent keys
+ * differ within a few bytes.
+ */
 function compareRevisions(data: Buffer, left: number, right: number): number {
   return compareBytes(data, left, left + REVISION_KEY_BYTES, data, right, right + REVISION_KEY_BYTES);
 }

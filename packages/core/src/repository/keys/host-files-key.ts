@@ -2,7 +2,8 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 
 /**
- * The fields in the key of one host's encrypted files, which are stored next to a full snapshot and share its timeline, revision and time.
+ * The fields in the object key of an encrypted archive of one host's files. The archive is stored next to a full snapshot, and its key has
+ * the same timeline, revision and time as that snapshot.
  */
 export interface HostFilesKeyFacts {
   cluster: string;

@@ -40,7 +40,10 @@ export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
   return { kind: 'summary', cluster, timeline, first, last, isEmpty, isEncrypted };
 }
 
-/** Returns a timeline's summaries in revision order, without those whose range lies inside another's. Neighbours may overlap. */
+/**
+ * Returns a timeline's deletion summaries in revision order. A summary is left out if its range lies inside the range of another summary.
+ * Adjacent summaries may still overlap.
+ */
 export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
   const own = (all ?? []).filter((entry) => entry.timeline === timeline);
   const outermost: SummaryEntry[] = [];

@@ -42,7 +42,8 @@ function kindsOf(keys: readonly string[]): Set<string | undefined> {
 }
 
 /**
- * Returns whether each added delta either continues the earlier deltas, or begins and ends where smaller deltas do, as a merged delta does.
+ * Returns whether all added deltas are expected ones. A delta is expected if it continues the earlier deltas, or if it looks like a merge
+ * of them: it begins and ends exactly where smaller deltas do.
  */
 function fitIn(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
   const deltas = all.flatMap(({ key }) => {

@@ -22,15 +22,21 @@ import {
 import { compareListings } from './compare-listings.ts';
 import { pack, PackedNames, unpack } from './packed-names.ts';
 
-/** The time between two listings of a range. At S3's prices for requests and egress, any range then costs about $0.26 a month. */
+/**
+ * The interval between two listings of a range. It grows with the number of objects, so that listing a range costs about $0.26 a month at
+ * S3's prices for requests and egress.
+ */
 const RELIST_MS = { perObject: 300, min: 10 * 60_000, max: 6 * 3_600_000 };
 /** A repository with up to this many objects is always listed completely, because that costs less than one more request. */
 const SMALL_OBJECTS_MAX = 200;
-/** A partial listing includes this many known objects, so that their loss is detected. By default, they are ten minutes of deltas. */
+/**
+ * The number of already known objects that a partial listing includes again, in order to detect their loss. At the default delta period,
+ * this is ten minutes of deltas.
+ */
 const END_OBJECTS = 60;
 /**
- * The default grace period of garbage collection. If the marks were not listed for longer than this, a mark may have been written and then
- * deleted together with its objects.
+ * The shortest lifetime of a deletion mark, which is the default grace period of garbage collection. If marks were not listed for longer
+ * than this, the cache may have missed a mark and the deletion of its objects.
  */
 const MARK_LIFE_MS = 15 * 60_000;
 /** The maximum size of the compressed records that are cached for one cluster. Further records are read from the store each time. */
@@ -76,7 +82,7 @@ export async function withFreshEnd(store: ObjectStore, cluster: string, signal?:
 export class ListingCache {
   readonly #store: ObjectStore;
   readonly #cluster: string;
-  /** One caller lists at a time, so that an older answer never replaces a newer one. */
+  /** Lets only one caller list at a time, so that an older listing never replaces a newer one. */
   readonly #turn = new Semaphore(1);
   readonly #folders = new Map<string, PackedNames>();
   /** When the last listing of each part began, by the monotonic clock. */
@@ -92,12 +98,15 @@ export class ListingCache {
     this.#cluster = cluster;
   }
 
-  /** A token that stays the same as long as the only changes are new deltas that continue or merge earlier ones. */
+  /**
+   * A token for detecting unexpected changes in the repository. It stays the same as long as the only changes are new deltas that continue
+   * or merge earlier deltas.
+   */
   get state(): symbol {
     return this.#state;
   }
 
-  /** Whether the repository is small or local, in which case listing it less often saves nothing. */
+  /** Whether listing the repository is cheap, because it is small or local. There is then no reason to list it less often. */
   get isCheap(): boolean {
     return this.#isSmall || this.#store.localPath !== undefined;
   }
@@ -210,7 +219,7 @@ export class ListingCache {
   /** Returns the key after which a partial listing of a folder starts. The listing goes back at least to the revision `first`. */
   #startOf(folder: string, first = Number.MAX_SAFE_INTEGER): string {
     const wanted = folder + String(first).padStart(20, '0');
-    // Objects that etcd-ops did not write may sort after all revisions.
+    // Consider only names that etcd-ops wrote, because other objects may sort after all revisions.
     const own = this.#names(folder)
       .last()
       .filter(({ key }) => key.startsWith(`${folder}0000`));
@@ -250,7 +259,7 @@ export class ListingCache {
     this.#folders.set(Buffer.from(folder).toString(), names);
     if (change.isUnusual) this.#state = Symbol();
     if (change.gone.length > 0) {
-      // The map is replaced, so that a read that is still in progress adds its result only to the old map.
+      // Replace the map instead of changing it, so that a read that is still in progress adds its outdated result only to the old map.
       this.#records = new Map(this.#records);
       for (const key of change.gone) this.#records.delete(key);
     }

@@ -11,7 +11,7 @@ interface Block {
   packed: string;
 }
 
-/** Compresses into a string, because a small result of zlib would keep its whole buffer of 16 KiB alive. */
+/** Compresses data, and returns it as a string. A small Buffer from zlib would keep zlib's whole 16 KiB output buffer alive. */
 export function pack(plain: Buffer | string): string {
   return deflateRawSync(plain, { level: 1 }).toString('latin1');
 }
@@ -20,7 +20,10 @@ export function unpack(packed: string): Buffer {
   return inflateRawSync(Buffer.from(packed, 'latin1'));
 }
 
-/** The listing of one folder, in key order. It is compressed, because a restorer keeps those of a thousand clusters. */
+/**
+ * The listing of one folder, in key order. It is stored compressed, because a restorer service may cache the listings of a thousand
+ * clusters.
+ */
 export class PackedNames {
   readonly #blocks: Block[] = [];
 
@@ -45,7 +48,7 @@ export class PackedNames {
   }
 
   replaceAfter(after: string, objects: readonly ObjectInfo[]): void {
-    // If no block ends after the key, the index is -1, which selects the last block to be filled up.
+    // If no block ends after the key, `findIndex` returns -1. `splice` then takes the last block, which is filled up with the new objects.
     const [first] = this.#blocks.splice(this.#blocks.findIndex(({ lastKey }) => lastKey > after));
     const all = [...(first === undefined ? [] : objectsOf(first).filter(({ key }) => key <= after)), ...objects];
     for (let start = 0; start < all.length; start += BLOCK_OBJECTS) {

@@ -20,7 +20,7 @@ export interface CapturedLater {
 }
 
 export interface CapturedLaterOptions {
-  /** Check only this timeline: if it was requested by number, newer ones do not matter. */
+  /** Set to check only this timeline and ignore newer ones, because the user requested this timeline by number. */
   only?: boolean;
   /** Ignores newer timelines that began after this time. By default, all newer timelines are considered. */
   timeMs?: number;

@@ -2,8 +2,8 @@ import { firstIndex } from '../../base/first-index.ts';
 import type { DeltaEntry } from '../inventory.ts';
 
 /**
- * The cost of one more request, expressed as the number of bytes that could be downloaded in the same time. A merged delta is used if it
- * saves this much, and is not used if only a small part of it is needed.
+ * The cost of one more request, expressed as the number of bytes that could be downloaded in the same time. This cost makes the planner
+ * prefer one merged delta to many small ones, unless only a small part of the merged delta is needed.
  */
 export const OBJECT_COST_BYTES = 1024 * 1024;
 
@@ -16,7 +16,8 @@ export const OBJECT_COST_BYTES = 1024 * 1024;
 export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: number): DeltaEntry[] | undefined {
   if (from >= to) return [];
   const useful = latestOfEachRange(deltas.filter(({ first, last }) => last > from && first <= to).toSorted(byLast));
-  // The best paths so far. A path that reaches further costs more, so both the ends and the costs are in ascending order.
+  // The cheapest sequences of deltas ("paths") found so far. A path that covers more revisions costs more, so the list ascends by both end
+  // revision and cost.
   const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
     // The delta may begin anywhere up to the end of the path that it extends.

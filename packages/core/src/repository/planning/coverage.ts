@@ -114,8 +114,9 @@ export function raisesOf(
 }
 
 /**
- * Returns the holes between the restorable ranges of a timeline, and the hole after the last range if later deltas belong to no chain.
- * Revisions that a revision bump skipped never existed, so they are not a hole. promised.ts decides which holes are gaps.
+ * Returns the holes in a timeline, which are the revisions between its restorable ranges. There is also a hole after the last range if
+ * later deltas belong to no chain. Revisions that a revision bump skipped never existed, so they are not a hole. promised.ts decides which
+ * holes are reported as gaps.
  */
 export function holesOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
   // For each delta, the highest revision in that delta or any earlier one. The deltas are sorted by their first revision.

@@ -11,7 +11,7 @@ import type { DeltaEntry, Inventory } from '../inventory.ts';
 import { findOverlaps, type Overlap } from './overlaps.ts';
 import type { RestorePlan } from './plan-restore.ts';
 
-/** Two objects of one timeline that have different rows, first at `revision`. */
+/** Two objects of one timeline that contain different changes. `revision` is the first revision at which they differ. */
 export interface Divergence {
   keys: [string, string];
   revision: number;
@@ -24,8 +24,8 @@ type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 const WHOLE_BYTES_MAX = 1024 * 1024;
 
 /**
- * Refuses a plan if two daemons have uploaded different rows for its revisions, because the repository does not show which rows are the
- * cluster's. No request is made if no objects overlap.
+ * Refuses a restore plan if two daemons have uploaded different changes for the same revisions. The repository does not show which daemon's
+ * changes belong to the real cluster. If no objects overlap, nothing is downloaded.
  * @throws EtcdOpsError PROOF_FAILED, which names the newest unaffected revision; STORE_..., CANCELLED.
  */
 export async function requireOneHistory(
@@ -37,7 +37,8 @@ export async function requireOneHistory(
   const { full, deltas, timeline, revision: to } = plan;
   if (deltas.length === 0) return;
   const candidates = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? deltas;
-  // The snapshot's own revision is compared too, because the deltas after it may continue either history.
+  // Also compare the deltas at the snapshot's own revision. If they differ there, the deltas after the snapshot could belong to either
+  // history.
   const overlaps = findOverlaps(candidates, { from: full.revision, to });
   const found = (await compareWithFull(store, plan, reading)) ?? (await findDivergence(store, overlaps, reading));
   if (found === undefined || found.revision > to) return;
@@ -98,8 +99,8 @@ async function compareWithFull(
 }
 
 /**
- * Skips a delta that is damaged, missing or encrypted with another key, because it cannot show a divergence. Code that needs the delta
- * reports the error itself.
+ * Reads a delta for the comparison, but skips a delta that is damaged, missing or encrypted with another key. Such a delta is no evidence
+ * of a diverged history. A restore that needs it reports the error later.
  */
 async function readIfPossible<Result>(
   store: ObjectStore,

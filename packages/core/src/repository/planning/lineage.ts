@@ -3,7 +3,7 @@ import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { noBackup } from './not-restorable.ts';
 import { forkOriginOf } from '../origins.ts';
 
-/** The revisions of one timeline from above `after` up to `to`. */
+/** The revisions of one timeline that are above `after` and at most `to`. */
 export interface Stretch {
   timeline: TimelineInventory;
   after: number;
@@ -22,8 +22,8 @@ export interface Lineage {
 }
 
 /**
- * Follows a timeline back through the origins that the inventory records. It does not read the store. `openLineage` also finds origins that
- * are not recorded.
+ * Returns the history of a timeline across restores, using only the restores that the inventory records. It does not read the store.
+ * `openLineage` also finds restores that are not recorded.
  * @param wanted Default: the newest timeline that has any backups.
  * @throws EtcdOpsError NO_BACKUP
  */
@@ -42,7 +42,8 @@ function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: numb
   if (origin === undefined || source === undefined) return whole;
   const cut = Math.min(origin.revision, endOf(source), to);
   const earlier = stretchesTo(inventory, source, cut);
-  // Retention may have deleted the restored state. The first full snapshot of this timeline still has its keys.
+  // Retention may have deleted the backups of the state that was restored. The keys of that state are still in this timeline's first full
+  // snapshot.
   if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
   return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
 }
@@ -61,7 +62,10 @@ export function stretchAt({ stretches }: Pick<Lineage, 'stretches'>, revision: n
   return stretches.find(({ to }) => revision <= to)!;
 }
 
-/** Returns the newest earlier timeline with revisions outside of the lineage: those that a restore dropped, or those of another cluster. */
+/**
+ * Returns the newest earlier timeline that has revisions outside the lineage. Those are revisions that a restore discarded, or that belong
+ * to another cluster.
+ */
 export function timelineLeftOut({ inventory, timeline, stretches }: Lineage): number | undefined {
   const includedTo = (one: TimelineInventory): number => stretches.find((stretch) => stretch.timeline === one)?.to ?? 0;
   return inventory.timelines.findLast((one) => one.timeline < timeline.timeline && endOf(one) > includedTo(one))

@@ -22,14 +22,17 @@ export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from
   return pairsOf(compared.filter(({ first, last }) => last >= from && first <= to));
 }
 
-/** Returns the overlapping deltas of one timeline that no merge explains (rivals). The deltas must be sorted as in an inventory. */
+/**
+ * Returns the pairs of deltas in one timeline that overlap although neither is a merge of the other ("rivals"). The deltas must be sorted
+ * as in an inventory.
+ */
 export function findRivals(deltas: readonly DeltaEntry[]): Overlap[] {
   return pairsOf(splitMerged(deltas).others);
 }
 
 /**
- * Returns the rivals that contain the revision of a full snapshot. They belong to the snapshot's chain, because later deltas may continue
- * either of them.
+ * Returns the overlapping, unmerged deltas ("rivals") that contain the revision of a full snapshot. They all belong to the snapshot's
+ * chain, because later deltas may continue any of them.
  */
 export function rivalsAt(rivals: readonly Overlap[], revision: number): DeltaEntry[] {
   return rivals.filter((pair) => pair.every(({ first, last }) => first <= revision && revision <= last)).flat();
@@ -62,7 +65,10 @@ export function contains(larger: DeltaEntry, { first, last, lastObservedMs }: De
   return isLarger && larger.first <= first && larger.last >= last && larger.lastObservedMs >= lastObservedMs;
 }
 
-/** Maps each merged delta to the smallest input that ends where it ends. Without that input, a delta is not recognised as merged. */
+/**
+ * Maps each merged delta to its last input, which is the smallest delta with the same end. If that input no longer exists, the delta is not
+ * recognised as merged.
+ */
 export function lastInputs(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
   return new Map(

@@ -39,7 +39,7 @@ export interface RestorePlan {
    * The deltas in the order in which to apply them. They may overlap the snapshot and each other, and rows that already exist are skipped.
    */
   deltas: DeltaEntry[];
-  /** The lease objects of the chain, if any. They are too small to count in the sizes. */
+  /** The lease objects of the chain, if any. They are so small that the plan's sizes ignore them. */
   leases?: LeaseEntry[];
   bytesToFetch: number;
   /** An estimate of the database size: the size of the snapshot file plus all bytes of the deltas. */
@@ -82,8 +82,9 @@ export function planRestore(inventory: Inventory, named: RestoreTarget, options:
 }
 
 /**
- * Replaces a plan that needs objects marked for deletion, if objects that are neither marked nor suspect can restore the same revision of
- * the same timeline. Otherwise the plan is kept, and a hold protects its objects while they are read.
+ * Replaces a plan that needs objects marked for deletion. The new plan must restore the same revision of the same timeline, from objects
+ * that are not marked and have not failed verification. If there is no such plan, the original is kept, and a `hold` record protects its
+ * objects while they are read.
  */
 function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
@@ -201,13 +202,13 @@ function planAt(
   warnings: readonly Warning[],
 ): RestorePlan {
   const all = chains(timeline);
-  // A snapshot below the revision is preferred, because the deltas record which leases were granted or ended in between. A later snapshot
-  // that is cut back does not. Snapshots are sorted by revision and then by time, so the last match is the nearest and newest.
+  // Prefer a snapshot at or below the revision, because the deltas after it record which leases were granted or ended. Cutting back a later
+  // snapshot loses that information. Snapshots are sorted by revision and then by time, so the last match is the nearest and newest.
   const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
   const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
   if (base !== undefined) {
     const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
-    // The end of the chain was computed from the same deltas that are chosen from here.
+    // This should not happen, because the end of the chain was computed from the same deltas.
     if (deltas === undefined) throw revisionNotRestorable(timelines, revision);
     return buildPlan(inventory, timeline, base.full, deltas, revision, warnings);
   }
@@ -220,8 +221,9 @@ function planAt(
 }
 
 /**
- * Returns whether a full snapshot has outdated users and roles. An interim snapshot is built from an older snapshot and deltas, and deltas
- * hold no auth data. So it can have a higher revision than a snapshot taken from the cluster, but older users.
+ * Returns whether a full snapshot has outdated etcd users and roles. This can happen to an interim snapshot, which is built from an older
+ * snapshot and deltas, because deltas hold no users or roles. Its revision may be higher than that of a snapshot taken from the cluster,
+ * while its users are older.
  */
 function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;

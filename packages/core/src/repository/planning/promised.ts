@@ -7,15 +7,15 @@ import { isLivePin } from '../find-pin.ts';
 import { unknownSpans } from './unavailable-fulls.ts';
 
 /**
- * The maximum number of spans and full snapshots in a `promise` record. Keeping only the newest ones keeps the record below the size limit
- * of stored JSON documents.
+ * The maximum number of revision ranges and full snapshots in a `promise` record, which stores the restorable range. Only the newest
+ * entries are kept, so that the record stays below the size limit of stored JSON documents.
  */
 const ENTRIES_MAX = 4_000;
 
 /**
- * Returns the revisions that should be restorable but are not. This is the only definition of a gap. The revisions that should be
- * restorable are the pinned ones, the range that garbage collection or a copy has recorded (the `promise` record), and everything captured
- * since. Without that record, they are all revisions from the oldest restorable one on.
+ * Returns the gaps: the revisions that should be restorable but are not. All code uses this one definition. A revision should be restorable
+ * if it is pinned, lies in the range that garbage collection or a copy has recorded (the `promise` record), or was captured after that
+ * record. Without the record, every revision from the oldest restorable one on should be restorable.
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])
@@ -28,7 +28,7 @@ export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   );
 }
 
-/** Returns the gaps as spans. Pins have their own records, so a pinned revision counts only if the caller passes it in `further`. */
+/** Returns the gaps as revision ranges. Pinned revisions are not included automatically; the caller must pass them in `further`. */
 export function lostSpans(inventory: Inventory, further: readonly Span[] = []): Span[] {
   const { timelines = [], spans = [] } = inventory.promise?.record ?? {};
   const captured = inventory.timelines.flatMap((found) => {

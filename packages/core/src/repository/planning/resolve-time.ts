@@ -95,8 +95,9 @@ async function planWithTimes(
 }
 
 /**
- * Dates a plan by its objects, as the plan for a revision is dated. The plan for a time has the last observation before that time instead,
- * which is earlier if the cluster stayed at the revision.
+ * Sets the time of a plan from the timestamps in its backup objects, as is done for a plan that targets a revision. A plan that targets a
+ * time otherwise carries the last observation before the requested time. That observation is earlier if the cluster stayed at the same
+ * revision.
  */
 export async function withTimeOfObjects(
   store: ObjectStore,

@@ -81,7 +81,7 @@ export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): De
   const reached = known?.revision ?? 0;
   const bound = next === -1 ? Infinity : points[next]!.revision;
   const holding = timeline.deltas.filter(({ first, last }) => last > reached && first <= bound);
-  // The delta with the lowest revisions continues where the known times end.
+  // Choose the delta with the lowest revisions, because it directly follows the last revision whose time is known.
   return holding.reduce<DeltaEntry | undefined>(
     (best, delta) => (best === undefined || delta.last < best.last ? delta : best),
     undefined,
@@ -146,8 +146,9 @@ function isRestorable(ranges: readonly RestorableRange[], revision: number): boo
 }
 
 /**
- * Returns the known times of a timeline in revision order, adjusted so that they never decrease. Daemons on different hosts have different
- * clocks, and a revision is certainly not later than a time T only if no earlier revision is later than T.
+ * Returns the known times of a timeline in revision order, adjusted so that they never decrease. The recorded times can decrease, because
+ * daemons on different hosts have different clocks. After the adjustment, a revision counts as reached by a time T only if all earlier
+ * revisions were reached by T too.
  */
 function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
   const points: TimePoint[] = [

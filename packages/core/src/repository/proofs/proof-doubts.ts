@@ -27,7 +27,7 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
       ({ verdict, from, to }) => verdict === 'ok' && from <= difference.revision && difference.revision <= to,
     );
     const what = `at revision ${difference.revision}, ${difference.rule}`;
-    // If one snapshot matches the deltas and another does not, both sides stay suspect.
+    // If one snapshot matches the deltas and another does not, both the deltas and the mismatching snapshot stay suspect.
     if (!fullsAgree || areDeltasConfirmed) doubts.set(full, `it differs from the deltas before it: ${what}`);
     if (areDeltasConfirmed && !fullsAgree) continue;
     const concerned = deltas.filter(({ timeline, first, last }) => {
@@ -96,7 +96,10 @@ export function settledTo(edges: readonly ProofRecord[], timeline: number): numb
   }, 0);
 }
 
-/** Returns whether two full snapshots differ from the deltas in the same way, in which case they confirm each other. */
+/**
+ * Returns whether two full snapshots have the same mismatch with the deltas. The snapshots then confirm each other, so the deltas must be
+ * wrong.
+ */
 function agrees(left: ProofRecord, right: ProofRecord): boolean {
   if (left.verdict !== 'failed' || right.verdict !== 'failed') return false;
   if (left.difference === undefined || right.difference === undefined) return false;

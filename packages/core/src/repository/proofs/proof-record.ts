@@ -74,7 +74,7 @@ const outcomeField = lazily(() =>
         restoreMs: countField(),
         /** The time from the start of the restore until the first write succeeded. */
         recoveryMs: countField(),
-        /** The operator's own check passed. */
+        /** Set if the custom check that the operator configured has passed. */
         isChecked: z.literal(true).exactOptional(),
       })
       .exactOptional(),
@@ -115,7 +115,10 @@ export const proofRecordSchema = lazily(() =>
     comparisons: z.array(comparisonField()).max(1_000).exactOptional(),
     /** For a test restore that passed: the highest revision that a hash from the cluster confirmed. It is absent in older records. */
     provenTo: revisionField().exactOptional(),
-    /** Set for the chain of the last state that was verified. If the outcome is a failure, the test restore fails. */
+    /**
+     * The result of trying to recover a cluster from the backups. It is set only for the chain with the newest verified state. A failure
+     * here makes the test restore fail.
+     */
     outcome: outcomeField().exactOptional(),
     /** For an inconclusive result: set if this process could not read the objects, for example because it had no decryption key. */
     isUnreadable: z.literal(true).exactOptional(),

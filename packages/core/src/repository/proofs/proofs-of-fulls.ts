@@ -26,8 +26,9 @@ export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verd
 }
 
 /**
- * Leaves out the consistency checks that could not run without a decryption key, because they say nothing about the backup. Inconclusive
- * checks whose records were not read are left out too, because only the record distinguishes a missing key from a damaged delta.
+ * Filters the verification results for display. It drops consistency checks that could not run without a decryption key, because they say
+ * nothing about the backup. It also drops inconclusive checks whose records were not read. Only the record shows whether the cause was a
+ * missing key or a damaged delta.
  */
 export function shownProofs(listed: readonly ListedProof[] = []): ListedProof[] {
   return listed.filter(

@@ -36,8 +36,8 @@ export interface DamagedRecord {
  */
 export interface Proofs {
   /**
-   * The newest test restore of each full snapshot, newest first, up to `CHAINS_READ_MAX`. Older versions recorded `ok` after comparing only
-   * with derived snapshots. Such a result is `open` here.
+   * The newest test restore of each full snapshot, newest first, up to `CHAINS_READ_MAX`. Older versions recorded `ok` even if they had
+   * compared the restore only with snapshots derived from the same backups. Such a result is changed to `open` here.
    */
   chains: StoredProof[];
   /** The failed consistency checks, and the other checks in the same timelines, newest first. */
@@ -67,8 +67,8 @@ type Reading = { signal?: AbortSignal | undefined };
 const CHAINS_READ_MAX = 16;
 const EDGES_READ_MAX = 200;
 /**
- * The maximum number of inconclusive consistency checks to read. Without a decryption key, every full snapshot has one. The newest ones are
- * enough to reveal a damaged delta, because each check tries to read it again.
+ * The maximum number of inconclusive consistency checks to read. Without a decryption key, every full snapshot has an inconclusive check.
+ * Reading the newest checks is enough to reveal a damaged delta, because each check tries to read that delta again.
  */
 const OPEN_EDGES_READ_MAX = 5;
 
@@ -110,7 +110,7 @@ export async function readProofs(
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
   const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
   const outcomes = all.filter(({ record }) => record.outcome !== undefined);
-  // An outcome describes the cluster rather than one snapshot, so a newer outcome replaces an older failure.
+  // An `outcome` says whether the cluster as a whole can be recovered, so ignore a failed outcome once there is a newer one.
   const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
@@ -212,9 +212,9 @@ export async function readDoubts(
 }
 
 /**
- * Selects the consistency checks that determine which objects are suspect. These are all failed checks, however old, because later passes
- * do not clear a failure. They also include the checks of the nearest snapshots in the same timeline, which were compared with the same
- * revisions.
+ * Selects the consistency checks that determine which objects are suspect. It selects all failed checks, however old, because a later pass
+ * does not clear a failure. It also selects the checks of the nearest snapshots in the same timeline, because those snapshots were compared
+ * with the same revisions.
  */
 function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');

@@ -43,8 +43,9 @@ export class SkewMeter {
   }
 
   /**
-   * Records the store's timestamp of an object that was written between `began` and now. A slow response or a stalled process only widens
-   * that interval. If the interval is too wide to show whether the clocks differ, the measurement is ignored.
+   * Compares this host's clock with the store's timestamp of an object that was written between `began` and now. A slow response or a
+   * stalled process widens that interval, but cannot cause a false skew. If the interval is too wide to show whether the clocks differ, the
+   * measurement is ignored.
    * @returns whether a period of clock skew has begun or ended.
    */
   note(began: ClockReading, storedMs: number): boolean {
@@ -74,8 +75,8 @@ function hasStepped(earlier: ClockReading, later: ClockReading): boolean {
 }
 
 /**
- * Returns the clock skew that may have given wrong timestamps to the changes around a time, by either clock. A skew that was never
- * corrected may have begun before it was first measured, so it applies to all earlier times.
+ * Returns the clock skew that may have given wrong timestamps to the changes around `timeMs`. `timeMs` is checked against both the host's
+ * and the store's clock. A skew that was never corrected may have begun before it was first measured, so it applies to all earlier times.
  */
 export function skewAt(writers: readonly Pick<WriterEntry, 'record'>[], timeMs: number): ClockSkew | undefined {
   for (const { record } of writers) {

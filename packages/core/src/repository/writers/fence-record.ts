@@ -9,8 +9,9 @@ import { isNoRecord } from '../unusable-record.ts';
 import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
 
 /**
- * The record that a daemon is fenced, because it saw another daemon back up a diverged history to this repository. For the fenced daemon,
- * the other daemon's writer record never expires. The record is kept in the store, because the services of a fleet share no disk.
+ * Records that a daemon is fenced, because it saw another daemon back up a diverged history to this repository. The fenced daemon then
+ * treats the other daemon as active, even after that daemon's heartbeat (writer record) has expired. The fence is kept in the store,
+ * because the services of a fleet share no disk.
  */
 const fenceSchema = lazily(() =>
   z.object({
@@ -35,7 +36,10 @@ interface FencedWriter {
   signal?: AbortSignal | undefined;
 }
 
-/** Returns the key of a fence record. It looks like a standby's key, so that earlier versions skip the unknown record. */
+/**
+ * Returns the object key of a fence record. The key has the same form as that of a standby's record, so that earlier versions of etcd-ops
+ * skip it.
+ */
 function fenceKey({ cluster, writer }: FencedWriter): string {
   const digest = createHash('sha256').update(`fence ${writer}`).digest('hex');
   return writerKey({ cluster, writer: STANDBY_ID_PREFIX + digest.slice(0, 8) });

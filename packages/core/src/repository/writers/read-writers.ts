@@ -22,7 +22,7 @@ export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
-  /** Set if the daemon that reads the record is fenced because of this record's daemon. The record then applies regardless of its age. */
+  /** Set if the daemon that reads this record is fenced by the daemon that wrote it. The record then never expires. */
   fence?: FenceRecord;
 }
 
@@ -102,8 +102,8 @@ export function storingMs(deltaPeriodMs: number): number {
 }
 
 /**
- * Returns whether a daemon that stopped cleanly may just be restarting. A process on this machine that is known to have exited does not
- * count, the same as after a crash.
+ * Returns whether a daemon that stopped cleanly may just be restarting. The result is false if the daemon ran on this machine and its
+ * process is known to have exited. A crashed daemon is treated in the same way.
  */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
@@ -128,7 +128,8 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 }
 
 /**
- * Changes this process's writer record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
+ * Changes this process's writer record from `writes` to `ended`. A one-off backup needs this, because it does not run the watcher service,
+ * which normally updates the record.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
@@ -157,8 +158,8 @@ async function changeWriter(
 }
 
 /**
- * Returns the daemon that wrote the newest timeline. The modification time alone would mislead, because a daemon that is refused writes its
- * old record again.
+ * Returns the record of the daemon that wrote the newest timeline. The newest modification time is not enough to find it, because a daemon
+ * that is refused access to the repository rewrites its old record.
  */
 export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
   return entries
@@ -168,7 +169,8 @@ export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undef
 }
 
 /**
- * Returns the other daemons that prevent `own` from writing: the `live` ones, and also the last active daemon if `own` is fenced.
+ * Returns the other daemons that prevent this daemon (`own`) from writing. These are the running daemons in `live`, plus the last active
+ * daemon if this daemon is fenced.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFencingWriter(
@@ -182,9 +184,9 @@ export async function withFencingWriter(
 }
 
 /**
- * Finds other active daemons in a repository in which `writer` has no valid record. It is for services that upload or delete objects only
- * occasionally, and rely on the watcher to maintain the record. Ages are measured from the latest of this host's clock and the store's
- * timestamps. With `returning`, daemons that may just be restarting are included.
+ * Finds other active daemons in a repository in which `writer` has no valid record. It is for services that only occasionally upload or
+ * delete objects, and that leave renewing the record to the watcher service. A record's age is measured from this host's clock or the
+ * store's newest timestamp, whichever is later. With `returning`, daemons that may just be restarting are included.
  */
 export async function otherWriters(
   store: ObjectStore,

@@ -12,7 +12,10 @@ import { isNoRecord } from '../unusable-record.ts';
 import { readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
 
-/** The record by which a daemon with --standby shows the other hosts that it is running, whether or not it is the active daemon. */
+/**
+ * The heartbeat record of a daemon that runs with --standby. It shows the other hosts that the daemon is running, whether or not it is the
+ * active daemon.
+ */
 const standbySchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -58,7 +61,8 @@ export async function retireStandby(store: ObjectStore, cluster: string, host: s
 }
 
 /**
- * Tests that this host could store a writer record. Readers skip the object, so it does no harm if it cannot be deleted.
+ * Tests that this host has permission to write a heartbeat (writer record), by uploading a test object. Readers ignore the test object, so
+ * it does no harm if it cannot be deleted.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function probeWriting(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<void> {
@@ -67,7 +71,7 @@ export async function probeWriting(store: ObjectStore, cluster: string, signal: 
   await store.delete([key]).catch(() => undefined);
 }
 
-/** Skips the records that are removed or damaged. */
+/** Reads the records of the standby daemons, and skips those that were deleted or are damaged. */
 export async function readStandbys(
   store: ObjectStore,
   cluster: string,

@@ -29,8 +29,9 @@ function membersField() {
 }
 
 /**
- * The writer record shows which daemon or fleet backs up which running cluster to this repository. Each daemon or fleet has one record and
- * renews it while it runs, so that a second cluster with the same name is detected before the two histories are mixed.
+ * The writer record is a heartbeat in the repository. It shows which daemon or fleet writes to the repository, and which running cluster it
+ * backs up. Each daemon or fleet has one record, and renews it while it runs. This detects a second cluster with the same name before the
+ * two histories are mixed.
  */
 export const writerRecordSchema = lazily(() =>
   z.object({
@@ -78,19 +79,24 @@ export const writerRecordSchema = lazily(() =>
     former: z.object({ timeline: timelineField(), revision: countField(), at: timeField() }).exactOptional(),
     /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
     deltaPeriodMs: countField().exactOptional(),
-    /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
+    /**
+     * Set by a daemon that runs its own NATS server. `count` grows with each renewal, so it reveals an outdated state directory. The random
+     * `nonce` reveals a cloned host.
+     */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The last period in which this host's clock differed from the store's. `to` is its newest measurement. */
     skew: z.object({ aheadSeconds: z.int(), from: timeField(), to: timeField(), isOver: z.boolean() }).exactOptional(),
-    /** True if the cluster was deliberately removed from this daemon, so that a successor need not back it up. */
+    /**
+     * True if the cluster was deliberately removed from this daemon, so a daemon that replaces this one need not back up the same cluster.
+     */
     isRemoved: z.boolean().exactOptional(),
     /** Set with `isRemoved` if the cluster's EtcdBackup still exists. The removal then does not permit a fenced daemon to take over. */
     isSuspended: z.boolean().exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
     /**
-     * For the state `ended`, the time for which daemons of other clusters must not use the repository, because this daemon may just be
-     * restarting.
+     * For the state `ended`: how long daemons of other clusters must wait before they use the repository. The wait is needed because this
+     * daemon may just be restarting.
      */
     graceMs: z.int().min(0).max(WRITER_TTL_MS_MAX).exactOptional(),
   }),

@@ -38,7 +38,10 @@ export class AzureBucket implements RemoteBucket {
   readonly #connection: AzureConnection;
   /** Azure encrypts every blob at rest. A customer-managed key is selected by its encryption scope. */
   readonly #encryption: { encryptionScope?: string };
-  /** Whether the account keeps versions, which only the response to a write shows. */
+  /**
+   * Whether the storage account has versioning enabled. It is undefined until the first write, because Azure reports it only in the
+   * response to a write.
+   */
   #keepsVersions: boolean | undefined;
 
   constructor(connection: AzureConnection, spec: AzureSpec) {

@@ -22,8 +22,8 @@ import type { CachedCredentials } from '../remote/remote-bucket.ts';
 import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-settings.ts';
 
 /**
- * The oldest API version whose listings can start at a name. By default the SDK requests its newest version, which Azure's sovereign clouds
- * and Azurite support only months later.
+ * The version of the Blob API to request. It is the oldest version in which a listing can start at a given name. The SDK's default is its
+ * newest version, which Azure's sovereign clouds and Azurite support only months later.
  */
 const SERVICE_VERSION = '2026-02-06';
 /** Source: "Authorize with Shared Key", on the Date header. */
@@ -49,8 +49,9 @@ const versionPolicy: RequestPolicyFactory = {
 };
 
 /**
- * Uses the Azure SDK only to build and sign each request, then intercepts the request and sends it through `HttpConnection`. The SDK does
- * not handle responses, because it accepts any web page as one, has no idle timeout, and converts every field of every listed blob.
+ * Uses the Azure SDK only to build and sign each request, then intercepts the request and sends it through `HttpConnection`. Responses are
+ * not passed to the SDK, for three reasons. It would accept any web page as a valid response, it has no idle timeout, and it slowly
+ * converts every field of every listed blob.
  */
 export class AzureConnection implements Dialect {
   secrets: string[] = [];
@@ -101,7 +102,8 @@ export class AzureConnection implements Dialect {
     const code = headers['x-ms-error-code']?.toString() ?? (requestId && element(text, 'Code'));
     if (code === undefined || code === '') return undefined;
     const isSkewed = code === 'AuthenticationFailed' && Math.abs(this.http.clockAheadMs ?? 0) > CLOCK_SKEW_MS_MAX;
-    // Further lines repeat the id and the time. AuthenticationErrorDetail is left out, because it quotes signatures.
+    // Use only the first line of the message, because the other lines repeat the request id and the time. AuthenticationErrorDetail is left
+    // out, because it quotes signatures.
     const detail = [element(text, 'Message')?.split('\n')[0], element(text, 'HeaderName')].filter(Boolean).join(' ');
     return { reason: isSkewed ? 'RequestTimeTooSkewed' : code, detail, requestId };
   }

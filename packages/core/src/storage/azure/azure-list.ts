@@ -34,7 +34,7 @@ function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: stri
     throw new WrongAnswer(`${describeAnswer(answer)} instead of EnumerationResults`);
   }
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString();
-  // The listing of an account's containers has the same root element.
+  // Check for the `Blobs` element, because a listing of the account's containers has the same root element.
   if (!/<Blobs[\s/>]/.test(text)) throw new WrongAnswer('a list without blobs');
   const [head = '', ...entries] = text.split('<Blob>');
   const next = element(entries.at(-1) ?? head, 'NextMarker') || element(head, 'NextMarker');

@@ -56,8 +56,8 @@ export class AzureSettingsSource {
     const spec = this.#spec;
     const files = await (this.#files ??= credentialFiles(credentialSource(spec, this.#environment)));
     const ofFiles = files === undefined ? {} : await valuesOfFiles(files);
-    // Credentials in the spec are not mixed with the environment. Otherwise, write access to their files would grant the process's
-    // identity.
+    // If the store's configuration specifies credentials, do not fill in missing values from the environment. Otherwise anyone who can
+    // write the credential files could use the identity of this process.
     const hasOwnCredentials = spec.credentials !== undefined;
     const allowedVariables = hasOwnCredentials ? { storageAccount: VARIABLES.storageAccount } : VARIABLES;
     const values = { ...valuesOfVariables(allowedVariables, this.#environment), ...ofFiles };

@@ -73,8 +73,8 @@ export class CredentialFiles {
   }
 
   /**
-   * Refuses credentials that are not printable ASCII. They go into an HTTP header, where such a character would look like a network
-   * failure.
+   * Refuses credentials that are not printable ASCII. Credentials are sent in an HTTP header, where any other character would cause an
+   * error that looks like a network failure.
    */
   #refuseNonAscii(values: CredentialValues): void {
     for (const name of ['accessKeyID', 'sessionToken', 'securityToken']) {
@@ -111,7 +111,7 @@ function unreadable(error: unknown, path: string): EtcdOpsError {
   });
 }
 
-/** File names that are value names, such as `s3ForcePathStyle`. Other files in the folder are ignored. */
+/** Matches the name of a file that holds one setting, such as `s3ForcePathStyle`. Other files in the credentials folder are ignored. */
 const VALUE_NAME = /^([A-Za-z][A-Za-z0-9]{0,63})(?:\.txt|\.TXT)?$/;
 
 /** Lists the credential files of a folder. It skips the hidden folders (`..data`) of a mounted Kubernetes Secret. */
@@ -120,7 +120,10 @@ async function listCredentialFiles(directory: string): Promise<string[]> {
   return names.slice(0, FILES_MAX).map((name) => join(directory, name));
 }
 
-/** Returns a version that changes whenever a file is replaced, even behind a symbolic link, as Kubernetes replaces secrets. */
+/**
+ * Returns a string that changes whenever one of the files is replaced. It follows symbolic links, because Kubernetes updates a mounted
+ * Secret by switching a link.
+ */
 async function versionOf(paths: readonly string[]): Promise<string> {
   const facts = await Promise.all(
     paths.map(async (path) => {

@@ -17,7 +17,7 @@ export function credentialValue(name: string, text: string): string {
   if (text.includes('-----BEGIN ')) return text.trim();
   const lines = text.split('\n').map((line) => line.trim());
   const [line, ...more] = lines.filter((one) => one !== '' && !one.startsWith('#'));
-  // A secret may begin with a comment character.
+  // Unless there is exactly one line besides comments, use the whole text. The secret itself may begin with a comment character.
   if (line === undefined || more.length > 0) return text.trim();
   const value = plainValue(withoutName(name, line));
   return /endpoint$/i.test(name) ? value.replace(/(?<!\s)\s+#.*$/, '') : value;

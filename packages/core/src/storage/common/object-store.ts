@@ -137,9 +137,9 @@ export interface ObjectStore {
   readonly asOfMs?: number | undefined;
 
   /**
-   * Stores a small object from memory. With `ifAbsent`, an existing object is kept and the result is `exists`. Use only this method for a
-   * write that commits something, because it is conditional wherever the store supports that. Completing a multipart upload is not
-   * conditional in every store.
+   * Stores a small object from memory. With `ifAbsent`, an existing object is kept and the result is `exists`. A write that must not
+   * overwrite an object, such as a commit, has to use this method. The other methods may use a multipart upload, which not every store can
+   * make conditional.
    */
   put(key: string, body: Uint8Array, options?: WriteOptions & { ifAbsent?: boolean }): Promise<'created' | 'exists'>;
   /** Stores a local file of any size with bounded memory. With `move`, the store MAY move the file instead of copying it. */
@@ -157,7 +157,10 @@ export interface ObjectStore {
   stat(key: string): Promise<ObjectInfo | undefined>;
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
   list(prefix: string, options?: ListOptions): AsyncIterable<ObjectInfo>;
-  /** Lists folders. It is present if `listFolders` cannot skip from folder to folder, because the store may not list them in byte order. */
+  /**
+   * Lists the folders below a prefix. A store provides this method if it may not list folders in byte order, because `listFolders` then
+   * cannot skip from one folder to the next.
+   */
   folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**
    * Deletes any number of objects; a missing key is no error. If some cannot be deleted, the others are still deleted, and the call
@@ -187,8 +190,8 @@ export interface ObjectStore {
   /** Returns the path of an object that is an ordinary local file, so that a restore can clone it; undefined for remote stores. */
   localPath?(key: string): string | undefined;
   /**
-   * Downloads objects that will probably be read into the cache, as far as they fit, and ignores failures. It is present only with
-   * `withReadCache`.
+   * Downloads the given objects into the read cache, as far as they fit, because they will probably be read soon. Failures are ignored.
+   * Only a store wrapped by `withReadCache` has this method.
    */
   preload?(objects: readonly Pick<ObjectInfo, 'key' | 'bytes'>[], signal?: AbortSignal): Promise<void>;
   /** Closes idle connections. The store must not be used afterwards. */

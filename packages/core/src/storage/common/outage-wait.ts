@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * How long reads are retried during an outage. The deadline is shorter than the default grace period of garbage collection, which protects
- * the objects of a restore after its hold has expired.
+ * How long reads are retried during an outage of the store. A restore cannot renew its `hold` during an outage, and then only the grace
+ * period of garbage collection protects its objects. The deadline is therefore shorter than the default grace period.
  */
 export const OUTAGE_RETRIES = { deadlineMs: 10 * 60_000, delayMsMax: 4_000 };
 /** The progress phase that is reported before each retry. */
@@ -11,7 +11,10 @@ export const OUTAGE_PHASE = 'store-outage';
 interface OutageContext {
   /** Cancels the retries of calls that take no signal of their own. */
   signal?: AbortSignal | undefined;
-  /** Reports the waiting. Without this callback, reads do not wait for the store, because the command would seem to hang. */
+  /**
+   * Reports that the work is waiting for the store. Without this callback, reads do not wait out an outage, because the command would seem
+   * to hang.
+   */
   onProgress?: ((phase: typeof OUTAGE_PHASE, done: number, total: number) => void) | undefined;
 }
 

@@ -8,7 +8,10 @@ import { namedProxy, proxyEnvironment } from './proxy-environment.ts';
 import { TrustingAgent } from './trusting-agent.ts';
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
-/** Idle timeout. It closes a connection that still waits for the proxy's tunnel, which an abort does not. */
+/**
+ * The idle timeout. It is needed to close a connection that is still waiting for the proxy's tunnel, because an abort does not close such a
+ * connection.
+ */
 const SILENCE_MS_MAX = 120_000;
 
 /**

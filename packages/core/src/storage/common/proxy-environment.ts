@@ -29,7 +29,10 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   return {};
 }
 
-/** Publishes a notice that no proxy is used. An error would stop the backups of hosts that have always connected directly. */
+/**
+ * Notifies the user that the configured proxy is not used. This is not an error, because an error would stop the backups of hosts that have
+ * always connected directly.
+ */
 function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({
@@ -45,7 +48,7 @@ export function namedProxy(endpoint: string, env: Environment): Record<string, s
   const proxy = (env[name] || env[name.toUpperCase()] || '').trim();
   if (proxy === '' || isDirect(url, env)) return {};
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}`;
-  // Node's error would quote an invalid address with its password.
+  // Remove the credentials from an invalid address, because Node's error message would quote the address with its password.
   return { [name]: URL.canParse(address) ? address : address.replace(/\/\/.*@/s, '//') };
 }
 

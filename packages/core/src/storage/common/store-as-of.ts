@@ -58,7 +58,8 @@ async function showsVersioning(versions: StoreVersions): Promise<boolean> {
     }
     return false;
   } catch (error) {
-    // Credentials that are limited to one cluster's folder must still be able to recover that cluster.
+    // Assume versioning if the listing is denied. Credentials that are limited to one cluster's folder must still be able to recover that
+    // cluster.
     if (isEtcdOpsError(error, 'STORE_DENIED')) return true;
     throw error;
   }

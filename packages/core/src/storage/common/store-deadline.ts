@@ -2,8 +2,8 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { isTimedOut } from '../../base/response-timer.ts';
 
 /**
- * Converts a call that the caller's deadline has cancelled into a timeout of the store, and returns other errors unchanged. The circuit
- * breaker is in a lower layer, so it does not count a short deadline as an outage.
+ * If a call was cancelled because the caller's deadline expired, converts the error into a store timeout. Returns other errors unchanged.
+ * The conversion happens above the circuit breaker, so the breaker does not count a short deadline as an outage.
  */
 export function explainDeadline(
   error: unknown,

@@ -1,7 +1,7 @@
 import { type ErrorDetails, EtcdOpsError, type SpecificCode } from '../../base/errors.ts';
 import type { Remedy } from '../../base/remedy/remedy.ts';
 
-/** Facts about a failed request. */
+/** The details of a failed request to a store. */
 export interface RequestFailure {
   /** The attempted action with its key: `Writing prod/t00000001/full/...`. */
   action: string;
@@ -35,7 +35,10 @@ export class StoreBusyError extends EtcdOpsError {
   }
 }
 
-/** No source provided credentials. The error is retriable, because a metadata service that is slow once looks the same as a missing one. */
+/**
+ * Thrown if no source provided credentials. The error is retriable, because a cloud's metadata service may just have been slow to respond,
+ * and that cannot be distinguished from having none.
+ */
 export class NoCredentialsError extends EtcdOpsError {
   constructor(details: ErrorDetails) {
     super('STORE_CREDENTIALS', details);

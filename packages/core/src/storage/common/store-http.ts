@@ -105,7 +105,7 @@ export class StoreHttp {
 
 async function writeAll(outgoing: ClientRequest, chunks: AsyncIterable<Uint8Array>): Promise<void> {
   let written = (): void => {};
-  // A request that never got a connection does not call back.
+  // Also resolve on `close`, because the write callback is never called for a request that never got a connection.
   outgoing.once('close', () => written());
   for await (const chunk of chunks) {
     if (outgoing.destroyed) return;

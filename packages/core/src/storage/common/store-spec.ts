@@ -172,7 +172,8 @@ type RemoteSchemas = {
 function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProviderName] {
   const { endpointPath } = providerOf(name);
   const endpoint = endpointPath === undefined ? {} : { endpoint: endpointWithPath(endpointPath).exactOptional() };
-  // Passing `z` itself would bundle all of zod, with its sixty locales, into every command.
+  // Pass only the zod functions that providers need. Passing `z` itself would bundle all of zod, with its sixty locales, into every
+  // command.
   const settings = REMOTE_PROVIDERS[name].settings({ boolean: z.boolean, enum: z.enum, string: z.string });
   const fields = { provider: z.literal(name), ...remoteFields(), ...endpoint, ...settings };
   // The compiler does not see that the name and the settings belong to the same provider.

@@ -6,8 +6,9 @@ import { setVariables } from './machine-env.ts';
 let sharedContext: SecureContext | undefined;
 
 /**
- * An HTTPS agent that trusts Node's bundled CAs, the system's CAs, and any further PEM certificates given. Node alone ignores the system's,
- * where a company installs its own. The process's defaults are unchanged, so connections to etcd, NATS and Kubernetes are not affected.
+ * An HTTPS agent that trusts Node's bundled CAs, the system's CAs, and any further PEM certificates given. By default, Node ignores the
+ * system's CAs, which is where a company installs its private CA. The process's defaults are unchanged, so connections to etcd, NATS and
+ * Kubernetes are not affected.
  */
 export class TrustingAgent extends Agent {
   readonly #further: readonly string[];
@@ -30,14 +31,14 @@ export class TrustingAgent extends Agent {
 
 function createContext(further: readonly string[]): SecureContext {
   const all = [...getCACertificates('default'), ...getCACertificates('system'), ...readExtraCas(), ...further];
-  // Most certificates are in both lists, with lines of different lengths.
+  // Remove duplicates, ignoring white space. Most certificates are in both Node's and the system's list, but with different line lengths.
   const distinct = new Map(all.map((pem) => [pem.replaceAll(/\s/g, ''), pem]));
   return createSecureContext({ ca: [...distinct.values()] });
 }
 
 /**
- * Reads the file in NODE_EXTRA_CA_CERTS. Node reads it only at startup, but a command may adopt this environment variable from the
- * installed service later.
+ * Reads the file in NODE_EXTRA_CA_CERTS. Node reads that file only at startup. That is too early for a command that copies this environment
+ * variable from the settings of the installed service.
  */
 function readExtraCas(): string[] {
   const path = setVariables()['NODE_EXTRA_CA_CERTS'];
