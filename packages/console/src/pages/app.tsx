@@ -144,7 +144,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   const browsing = useBrowsing(place);
   const hasMoment = page === 'keys' || page === 'usage';
   const isPresent = hasMoment ? (at ?? place.since ?? place.lost) === undefined : LIVE_PAGES.has(page);
-  // If the server does not respond, show the backup pages, because they explain what to do.
+  // If the console's server does not respond, show the backup pages, because their error message explains what to do.
   const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
   const isUnknown = isPresent && live === undefined && liveError === null;
   useShortcuts({
@@ -157,7 +157,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     n: () =>
       go(at === undefined || LIVE_PAGES.has(page) ? placeAtMoment(place, lastAt.current) : placeAtPresent(place)),
   });
-  // Without a quorum, the requests of these pages would hang and then time out, which hides the cause.
+  // Without a quorum, show the outage page instead of these pages. Their requests would hang and then time out, which would hide the cause.
   const needsQuorum = isPresent && page !== 'members';
   const isInDoubt = needsQuorum && (live === undefined || liveError !== null);
   const { outages } = usePresentMembers(cluster, isInDoubt);
@@ -217,7 +217,10 @@ function StoredPages(props: {
   moment: Moment | undefined;
   browsing: Browsing;
   isFleet: boolean;
-  /** Whether the running cluster is shown instead of the backups, or may be once its state has loaded. */
+  /**
+   * Whether the page shows the running cluster instead of the backups. It is also true while it is still unknown whether the running
+   * cluster is available.
+   */
   isNow: boolean;
 }): ReactNode {
   const { place, timeline, moment, browsing, isFleet, isNow } = props;

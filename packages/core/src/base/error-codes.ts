@@ -49,7 +49,8 @@ export const ERROR_CODES = {
   },
   LOSS_OPEN: {
     exit: 5,
-    cause: 'etcd restarted without its data and was then backed up, so the newest backup does not contain the lost data.',
+    cause:
+      'etcd restarted without its data and was then backed up, so the newest backup does not contain the lost data.',
     remedy: (say) =>
       `Choose the state before or after the data loss with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
     retriable: false,
@@ -62,7 +63,8 @@ export const ERROR_CODES = {
   },
   HOST_FILES_MISSING: {
     exit: 6,
-    cause: 'No files of the selected host were backed up before this point in time. Host files are stored with full snapshots.',
+    cause:
+      'No files of the selected host were backed up before this point in time. Host files are stored with full snapshots.',
     remedy: (say) =>
       `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files exist.`,
     retriable: false,
@@ -81,7 +83,8 @@ export const ERROR_CODES = {
   },
   TARGET_REFUSED: {
     exit: 7,
-    cause: 'The restorer service refuses to write to the target directory, because it is outside the allowed directories (restore roots).',
+    cause:
+      'The restorer service refuses to write to the target directory, because it is outside the allowed directories (restore roots).',
     remedy: 'Choose a directory inside a configured restore root.',
     retriable: false,
   },
@@ -110,7 +113,8 @@ export const ERROR_CODES = {
   },
   MIRROR_PROMOTED: {
     exit: 7,
-    cause: 'The target cluster was promoted from a mirror to an independent cluster, so the mirror no longer writes to it.',
+    cause:
+      'The target cluster was promoted from a mirror to an independent cluster, so the mirror no longer writes to it.',
     remedy:
       'No action is needed. To mirror again, run `etcd-ops mirror resume --replace`. That discards everything written to the target cluster since the promotion.',
     retriable: false,
@@ -164,7 +168,8 @@ export const ERROR_CODES = {
   },
   DELETION_ALARM: {
     exit: 8,
-    cause: 'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned.',
+    cause:
+      'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned.',
     remedy:
       'If the deletion was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
     retriable: false,
@@ -275,7 +280,8 @@ export const ERROR_CODES = {
   IDENTITY_COMMAND_FAILED: {
     exit: 13,
     cause: 'The program of --identity-command failed, so the key for encrypted backups is not available.',
-    remedy: 'Run that program by hand as the user that runs etcd-ops. Check that it is logged in, may read the key, and can reach the network.',
+    remedy:
+      'Run that program by hand as the user that runs etcd-ops. Check that it is logged in, may read the key, and can reach the network.',
     retriable: true,
   },
 

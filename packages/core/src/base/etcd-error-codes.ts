@@ -116,7 +116,8 @@ export const ETCD_ERROR_CODES = {
   },
   CLUSTER_FORKED: {
     exit: 8,
-    cause: "The cluster's history has diverged from the changes that were captured, for example because etcd was restored.",
+    cause:
+      "The cluster's history has diverged from the changes that were captured, for example because etcd was restored.",
     remedy: 'A new timeline begins automatically; earlier timelines stay restorable.',
     retriable: false,
   },

@@ -2,7 +2,7 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore, ReadOptions } from './common/object-store.ts';
 import type { StoreMeter, StoreOperation, StoreOutcome } from './common/store-meter.ts';
 
-/** Measures the operations of a store. A reader that stops early counts as successful. */
+/** Wraps a store to record metrics for its operations. A read counts as successful even if the caller stops it early. */
 export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore {
   const timer = new OperationTimer(meter);
   const store: ObjectStore = {

@@ -41,8 +41,8 @@ export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
-    // Calls are limited only in services, which are the only callers with a meter. Their other clusters must keep working while one mount
-    // hangs.
+    // Limit the concurrent calls to a mount only in services, which are recognised by having a `meter`. A service must keep working for its
+    // other clusters while one mount hangs.
     const limit =
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });

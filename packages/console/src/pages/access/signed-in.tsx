@@ -64,7 +64,7 @@ function SignInPage({ session, onDone }: SignInProps): ReactNode {
   // Subscribe to the URL, so that this component renders again when the URL changes.
   usePlace();
   const isSignedOut = location.hash === SIGNED_OUT;
-  // A one-time link is printed in a terminal, so there is no sign-in form to show.
+  // A user who came with a one-time link gets no sign-in form, because a new link can be obtained only from the terminal.
   const isLink = session.ways.includes('link');
   return (
     <main className="page entrance">

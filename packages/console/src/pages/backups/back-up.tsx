@@ -35,7 +35,8 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
     setMistake(found);
     if (found === undefined) backup.mutate(name);
   };
-  // A proxy may time out the request while the server continues, so the appearance of the pin also counts as success.
+  // Detect a request that a proxy timed out. The server continues the backup in that case, so the backup counts as successful once its pin
+  // appears.
   const isCutOff = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
   const isDone = backup.isSuccess || (isCutOff && pins.some(({ name }) => name === backup.variables));
   const done = backup.variables ? texts.backedUp(backup.variables) : texts.started;

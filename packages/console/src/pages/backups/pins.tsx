@@ -94,7 +94,10 @@ export function Pins(props: {
   );
 }
 
-/** Scrolls the pin form into view. It is below the list of backups, and a user who has chosen a point in time came to use it. */
+/**
+ * Scrolls the pin form into view. The form is below the list of backups, and a user who arrives with a chosen point in time wants to pin
+ * it.
+ */
 function reveal(field: HTMLElement | null): void {
   field?.scrollIntoView({ block: 'nearest' });
 }

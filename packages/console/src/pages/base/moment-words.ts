@@ -29,7 +29,8 @@ export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Co
   const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];
   if (prefix !== undefined) return { words: { kind: 'beforeDelete', prefix } };
   try {
-    // A large number may be a revision or a Unix time. The newest revision is unknown here, so twice the known one serves as the limit.
+    // A large number may be a revision or a Unix time. The newest revision is unknown here, so numbers up to twice the known revision are
+    // treated as revisions.
     const word = withNewestRevision(parseMomentWord(typed, { nowMs }), 2 * revision);
     if (word.kind === 'revision' || word.kind === 'snapshot') return { words: word };
     if (word.kind === 'live') return {};

@@ -21,7 +21,7 @@ export function useTimeline(cluster: string): Repeated<Timeline> {
     queryFn: async () => await ask<Timeline>(clusterPath(cluster, 'timeline')),
     refetchInterval: TIMELINE_POLL_MS,
     refetchOnWindowFocus: true,
-    // Do not cache the response: its newest backup represents "now", and would be outdated at a later visit.
+    // Do not cache the response. Pages use its newest backup as "now", so a cached response would show an outdated state on a later visit.
     gcTime: 0,
   });
   return useRepeated(query);

@@ -5,7 +5,7 @@ export function shortPaths(paths: readonly string[]): string[] {
     for (let length = 1; length < own.length; length++) {
       const name = own.slice(-length).join('.');
       const isAlone = parts.every((other, at) => at === index || other.slice(-length).join('.') !== name);
-      // A number or an upper-case name is unclear without the part before it.
+      // Keep the preceding part too if the name would begin with an index or an upper-case name, because `0` or `DB_POOL` alone is unclear.
       if (isAlone && !/^(?:\d+|[A-Z0-9_]+)$/.test(own.at(-length)!)) return name;
     }
     return own.join('.');

@@ -54,7 +54,8 @@ export const TEXTS_EN = {
   loadingKeys: 'Reading the keys',
   counting: 'counting',
   opening: 'Opening this point in time',
-  openingWhy: 'The backup is restored to a temporary copy for browsing. This happens only once, and keys then load immediately.',
+  openingWhy:
+    'The backup is restored to a temporary copy for browsing. This happens only once, and keys then load immediately.',
   percent: (value: number) => `${value} %`,
 
   restorableTo: (age: string) => `Restorable to ${age}`,

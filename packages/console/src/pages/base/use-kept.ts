@@ -13,7 +13,8 @@ export function useKept<Value>(
   revive: (kept: Value) => Value = (kept) => kept,
   cluster?: string,
 ): [Value, Dispatch<SetStateAction<Value>>] {
-  // Fix the key at mount time. A page may render once more after the URL names another cluster, which must not inherit this state.
+  // Compute the storage key only once, at mount time. A page may render once more after the URL has changed to another cluster, and that
+  // cluster must not inherit this page's state.
   const [own] = useState(() => `${cluster ?? parsePlace(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
     const kept = keptState()[own];

@@ -12,7 +12,10 @@ export interface Present<Data> extends Repeated<Data> {
   isOld: boolean;
 }
 
-/** Queries the current state. A cached response from an earlier visit is returned only if refreshing it fails, together with the error. */
+/**
+ * Fetches data that must be current. A cached response from an earlier visit is not shown, unless refreshing it fails. In that case it is
+ * returned together with the error.
+ */
 export function usePresent<Data>(options: UseQueryOptions<Data> & { enabled?: boolean }): Present<Data> {
   const { enabled = true, refetchInterval } = options;
   const openedMs = useMemo(() => (enabled ? Date.now() : Infinity), [enabled]);

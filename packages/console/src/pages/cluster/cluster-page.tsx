@@ -57,7 +57,8 @@ export function ClusterPage(props: {
   const lacksKey = data?.lacksKey === true;
   const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');
   const uploadProblems = problems.filter(({ id }) => UPLOAD_PROBLEMS.has(id));
-  // A problem that names the store as its cause already shows the same error, and adds a command.
+  // Check whether a listed problem already names the store as its cause. That problem shows the store's error with a command to fix it, so
+  // the error need not be repeated.
   const isReported = uploadProblems.some(({ group }) => group?.store !== undefined);
   const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
@@ -106,7 +107,7 @@ export function ClusterPage(props: {
   );
 }
 
-/** Changes passed health checks to unknown where the console's own requests contradict them. */
+/** Changes a passed health check to unknown if the console's own requests suggest that it would now fail. */
 function withDoubts(report: FleetCluster, doubts: Record<string, boolean>): FleetCluster {
   const invariants = { ...report.invariants };
   for (const id of INVARIANT_IDS) if (doubts[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
@@ -118,7 +119,7 @@ function problemsOf(
   seen: SeenMembers,
   timeline: Timeline | undefined,
 ): ClusterProblem[] {
-  // The console may notice a fault of etcd a minute before the watcher does.
+  // Add the etcd problems that the console has found itself. The console may notice a fault a minute before the watcher service reports it.
   const unreported =
     cluster.invariants?.['etcd'] === 'yes'
       ? seen.problems.filter((own) => cluster.problems.every(({ id }) => id !== own.id))

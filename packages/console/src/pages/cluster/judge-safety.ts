@@ -19,7 +19,10 @@ export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level 
   return chain === 'yes' && history === 'yes' ? 'fine' : 'unknown';
 }
 
-/** Returns the headline of a cluster. Like `isWell` in `status`, `well` requires passed checks, and not only the absence of problems. */
+/**
+ * Chooses the headline of a cluster. As in `status`, the result is `well` only if the health checks have passed. Having no reported
+ * problems is not enough.
+ */
 export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts): Safety {
   if (Object.values(invariants).includes('no')) return 'at-risk';
   if (isAsking) return 'asking';
@@ -37,7 +40,7 @@ export function lastTest(
   const [stored] = fulls
     .flatMap(({ proofs = [] }) => proofs.filter(({ proof }) => proof === 'chain'))
     .toSorted((left, right) => Date.parse(right.provedAt) - Date.parse(left.provedAt));
-  // The listing of the repository may be minutes behind the report.
+  // Prefer the services' report if it is newer, because the listing of the repository may be minutes old.
   const isReportNewer = reported !== undefined && !(Date.parse(stored?.provedAt ?? '') > Date.parse(reported.at));
   const last = isReportNewer ? reported : stored && { verdict: stored.verdict, at: stored.provedAt };
   if (last?.verdict === 'failed') return { outcome: 'failed', at: last.at };

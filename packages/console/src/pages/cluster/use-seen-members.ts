@@ -19,8 +19,8 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
 }
 
 /**
- * Returns the state of the members from the watcher or from the console's own poll, whichever is newer. The watcher's may be two minutes
- * old.
+ * Returns the state of the members. It comes from the watcher service or from the console's own poll, whichever is newer. The watcher's
+ * data may be two minutes old.
  */
 export function useSeenMembers(cluster: string, { data: details, isOld }: Present<ClusterDetails>): SeenMembers {
   const { language } = usePreferences();
@@ -34,7 +34,8 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
   // A status below 500 means that the request was rejected, not that the members are down.
   const hasFailed = live.error instanceof ApiProblem && live.error.problem.status >= 500;
   const problems = (live.isOld ? undefined : live.data?.problems?.[language]) ?? [];
-  // A fault counts only until the watcher has polled too. If the watcher does not see it, the fault is between the console and etcd.
+  // A fault that the console has found is shown only until the watcher service has polled too. If the watcher does not see the fault, the
+  // cause is the connection between the console and etcd.
   const faults = hasFailed ? 'request' : problems.map(({ id }) => id).join();
   const noticedMs = useMemo(() => (faults === '' ? 0 : Date.now()), [faults]);
   const isNews = noticedMs > watchedMs;

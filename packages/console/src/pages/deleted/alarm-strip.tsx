@@ -16,14 +16,15 @@ import { undoHref, accidentOrDeletion, wordsOf, type Deletion } from './use-dele
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
 /**
- * How long after a deletion the banner looks for volumes at risk. Each lookup computes a plan, and later the provisioner has already
- * deleted them.
+ * How long after a deletion the banner checks for PersistentVolumes whose data is at risk. Each check computes an undelete plan, and after
+ * this time the provisioner has already deleted such volumes.
  */
 const VOLUMES_MS = 60 * MINUTE_MS;
 
 /**
  * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, which protects the state before the deletion
- * from retention. Releasing that pin removes the alarm from the banner. Related deletions (an accident) share one line.
+ * from retention. Releasing that pin removes the alarm from the banner. A group of related deletions, called an accident, is shown on one
+ * line.
  */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();
@@ -41,7 +42,8 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
     found.filter((one) => one !== undefined).map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
   );
   const open = [...accidents.values()].filter(({ state }) => state !== 'back');
-  // Warn of alarms whose deletion is not in the list, unless they predate a restore, which may have removed it from the history.
+  // Warn about an alarm whose deletion is missing from the list of deletions. Skip alarms from before a restore, because the restore may
+  // have removed that deletion from the history.
   const unread = alarms.findIndex(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
   if (open.length === 0 && unread < 0) return null;
   const acknowledge = (index: number, subject: string): ReactNode => {

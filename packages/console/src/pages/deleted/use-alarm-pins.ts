@@ -18,8 +18,9 @@ export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQuery
 }
 
 /**
- * Returns a function that labels a pin. The stored reason of an alarm's pin is in English and has only the id of the deletion, so its label
- * names what was deleted instead. If that is unknown, such as without the private key, the label has the time of the deletion.
+ * Returns a function that labels a pin. A pin that an alarm created is labelled with what was deleted, because its stored reason is English
+ * only and has just the id of the deletion. If what was deleted is unknown, for example without the private key, the label has the time of
+ * the deletion.
  */
 export function usePinLabel(cluster: string, timeline: Timeline): PinLabel {
   const texts = useTexts();

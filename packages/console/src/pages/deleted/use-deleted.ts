@@ -14,7 +14,8 @@ export type Deletion = Deleted['deletions'][number] & {
 };
 
 /**
- * Fetches the deletions, and refetches them after each new backup. A query with `routine` is not repeated, because it reads every delta.
+ * Fetches the deletions, and refetches them after each new backup. A query that includes routine deletions (`routine`), such as expired
+ * leases, is not refetched, because it reads every delta.
  */
 export function useDeleted(
   cluster: string,
@@ -55,7 +56,10 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
 
-/** How far to look back before a burst. A deletion is dated by its first change, which may be shortly before its bar in the chart. */
+/**
+ * How far before a spike of deletions on the chart (a burst) to look for the matching deletion. A deletion has the time of its first
+ * change, which may be shortly before its bar in the chart.
+ */
 const EARLIER_MS = 60_000;
 
 /** Returns a function that checks whether the keys of a burst (a spike of deletions on the chart) exist again. */

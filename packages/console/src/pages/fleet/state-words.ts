@@ -3,7 +3,10 @@ import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
-/** The states that take precedence over a deletion alarm, because keys cannot be undeleted in them, or most keys are gone. */
+/**
+ * The cluster states that are shown instead of a deletion alarm. In these states, either keys cannot be undeleted, or most keys are gone
+ * anyway.
+ */
 const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
   'no-quorum',
   'corrupt',
@@ -23,7 +26,7 @@ export function wordOf(
   texts: FleetTexts,
 ): string {
   if (isUnconfirmed === true) return texts.unconfirmed;
-  // A problem of the repository has no cluster state of its own, so it gets a general label.
+  // Use a general label for a problem of the repository, because no cluster state describes it.
   if (state === 'fine' && deletion === undefined && (urgency ?? 'fine') !== 'fine') return texts.backupProblem;
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }

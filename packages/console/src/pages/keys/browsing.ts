@@ -25,7 +25,7 @@ export interface Browsing extends Search {
   folder: RefObject<string | undefined>;
   /** The key or folder from the URL, at which the tree opens. */
   target: TreeTarget | undefined;
-  /** The key that was last clicked in the tree, so the tree does not have to expand to it. */
+  /** The key that was last clicked in the tree. It is already visible, so the tree need not expand to show it. */
   chosen: RefObject<string | undefined>;
 }
 
@@ -33,7 +33,8 @@ export function useBrowsing(place: Place): Browsing {
   const { text, setText, inValues, setInValues } = useSearch(place.cluster);
   useEffect(() => {
     if (place.page !== 'keys' || place.find === undefined) return;
-    // The text moves from the URL into the search field, because it may become a search for values, which no URL may contain.
+    // Move the search text from the URL into the search field. The user may switch to searching in values, and such a text may be secret,
+    // so it must not stay in the URL.
     setText(place.find);
     setInValues(false);
     adjust({ ...place, find: undefined });

@@ -16,8 +16,8 @@ const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
 /**
- * The targets that the user has navigated away from, so that a reload of the tree does not expand to them. A target is the key or folder in
- * the URL.
+ * The keys or folders from the URL ("targets") that the user has since navigated away from. When the tree reloads, it does not expand to
+ * them again.
  */
 const DISMISSED_TARGETS = new WeakSet<object>();
 
@@ -71,7 +71,7 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
     if (!isShown) return;
     scrollTo.current(shownAt);
     items[shownAt]!.setFocused();
-    // Choosing a key that is visible must not move the tree.
+    // The effect depends only on `isShown`, so that choosing a key that is already visible does not scroll the tree.
   }, [isShown]);
   if (error !== undefined) return <Failure error={error} onRetry={onRetry} />;
   return (
@@ -114,7 +114,7 @@ function useRows(
   };
   const addCounts = async (folder: TreePart): Promise<void> => {
     const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
-    // Stop if the user has switched to another tree, which now owns the chosen folder.
+    // Stop if the user has switched to another tree. That tree now controls which folder is chosen.
     if (!isShown.current) return;
     updateRows(tree, folder.parent, rows);
     chooseAgain(rows);

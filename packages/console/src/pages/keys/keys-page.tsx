@@ -38,7 +38,8 @@ export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; brows
   return (
     <Opened cluster={place.cluster} moments={[now, place.since ?? now, at]}>
       {({ hasObjects }) => (
-        // The tree caches what it has loaded, including the comparison with `since`, so the React key remounts it for another comparison.
+        // Use a React key to remount the tree when `since` changes, because the tree caches its rows together with their comparison
+        // results.
         <OpenKeys
           key={`${at}/${place.since ?? now}`}
           place={place}

@@ -6,8 +6,8 @@ import { useOpening } from '../base/queries.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**
- * Shows progress while the server opens points in time for reading, and then renders its children. They are opened in order. The newest
- * comes first, because its restored database usually contains the older ones.
+ * Shows progress while the server restores points in time for browsing, and then renders its children. The points in time are opened in the
+ * given order. The newest should come first, because its restored database usually also contains the older revisions.
  */
 export function Opened(props: {
   cluster: string;

@@ -14,8 +14,8 @@ const CHARACTER = /[cd].[89ab].|e.(?:[89ab].){2}|f[0-4](?:[89ab].){3}|../gi;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Formats a key for display. If any byte is not valid text, the API escapes every byte, as in `\x2f`. This function unescapes the valid
- * ones.
+ * Formats a key for display. If a key contains any byte that is not valid text, the API escapes all of its bytes, as in `\x2f`. This
+ * function turns the bytes that are valid text back into characters.
  */
 export function readableKey(key: string): string {
   const text = ALL_BYTES.test(key) ? key.replaceAll(/\\x/gi, '').replaceAll(CHARACTER, characterOf) : key;

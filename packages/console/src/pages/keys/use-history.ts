@@ -34,7 +34,7 @@ export function useHistory(
     initialPageParam: undefined as number | undefined,
     getNextPageParam: ({ versions, older }) => (older > 0 ? versions.at(-1)?.revision : undefined),
     enabled: timeline !== undefined,
-    // Clicking a version opens a page with the same history, which need not be fetched again.
+    // Cache the history briefly, because clicking a version opens a page that shows the same history.
     staleTime: 30_000,
     ...(reveals && { gcTime: 0 }),
   });

@@ -17,8 +17,8 @@ const PAUSE_MS = 150;
 const TEXT_MAX = 1_000;
 
 /**
- * Keeps the search text across reloads. A search in keys is stored in the browser, and one in values on the server, under a random id. The
- * text of a value search may be secret, so the browser must not write it to disk.
+ * Keeps the search text across page reloads. The text of a search in key names is stored in the browser. The text of a search in values may
+ * be secret, and the browser must not write it to disk. It is therefore stored on the server, under a random id.
  */
 export function useSearch(cluster: string | undefined): Search {
   const [kept, setKept] = useKept<{ text: string; id?: string }>('search', { text: '' }, undefined, cluster);

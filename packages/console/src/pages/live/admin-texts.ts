@@ -47,7 +47,8 @@ const EN = {
   typeCount: (value: number) => `Type ${value} to confirm`,
   grant: 'Grant a lease',
   grantSeconds: 'Seconds',
-  granted: (id: string) => `Lease ${id} is granted. To attach a key to this lease, enter the lease ID when you create the key.`,
+  granted: (id: string) =>
+    `Lease ${id} is granted. To attach a key to this lease, enter the lease ID when you create the key.`,
 
   usersTitle: 'Users and roles of etcd',
   enforced: 'Authentication is enabled in etcd.',

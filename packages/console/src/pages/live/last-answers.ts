@@ -6,7 +6,7 @@ interface Seen {
   seenAt?: string | undefined;
 }
 
-/** Adds to each unresponsive member the last time at which it is known to have responded. */
+/** For each member that does not respond, adds the time at which it last responded, if that time is known. */
 export function withLastAnswers(members: readonly ClusterMember[], earlier: Seen | undefined): ClusterMember[] {
   return members.map((member) => {
     const known = earlier?.members.find(({ name }) => name === member.name);

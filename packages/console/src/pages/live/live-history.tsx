@@ -42,7 +42,8 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     staleTime: Infinity,
   });
   const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
-  // Hide etcd's versions that are older than the loaded pages of the backups, so that the merged list has no holes.
+  // If the backups have versions that are not loaded yet, hide etcd's versions from before the oldest loaded one. Otherwise the merged list
+  // would have holes.
   const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
   const versions = mergeVersions(
     data?.versions.filter(({ revision }) => revision >= oldest) ?? [],

@@ -66,7 +66,8 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
           onDelete={setPrefixToDelete}
         />
         {newKey !== undefined ? (
-          // The React key resets the form when the back button leads to another key, so that text the user agreed to discard is gone.
+          // Use a React key to reset the form when the back button leads to another etcd key. Otherwise the form would keep text that the
+          // user agreed to discard.
           <CreatePane
             key={key}
             begin={newKey}

@@ -13,7 +13,7 @@ import { withLastAnswers } from './last-answers.ts';
 import { useAdminTexts } from './admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
-/** These kinds of advice are shown beside the problems, because they add information. */
+/** The kinds of advice that are shown in addition to the problems, because they say something that the problems do not. */
 const BESIDE_PROBLEMS = new Set([
   'access',
   'split',
@@ -38,7 +38,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   const members = withLastAnswers(data.members, watched);
   const { unasked, alarms, quotaBytes, advice = [] } = data;
   const problems = data.problems?.[language] ?? [];
-  // An older restorer sends advice but no problems, so all of its advice is shown.
+  // A restorer service of an older version sends advice but no list of problems. In that case, show all of its advice.
   const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
   const silent = members.filter(({ answers }) => !answers).length;
   return (

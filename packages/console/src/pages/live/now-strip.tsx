@@ -40,7 +40,8 @@ export function NowStrip(props: {
   const newer = shown === undefined ? 0 : newest - shown.revision;
   const queries = useQueryClient();
   const answersMs = useOldestAnswer();
-  // The members page ignores the revision poll, which fails without a quorum. Keys stay current as long as no newer revision exists.
+  // Determine the age of the shown data. On the members page, ignore the poll for the current revision, because that poll fails without a
+  // quorum. On other pages, the keys count as current while the poll finds no newer revision.
   const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
   const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);

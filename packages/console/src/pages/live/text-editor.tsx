@@ -14,7 +14,10 @@ const THEME = EditorView.theme({
   '.cm-specialChar': { color: 'var(--bad)' },
 });
 
-/** Chooses the line separator, because the editor would otherwise replace CRLF. In mixed text, carriage returns stay characters. */
+/**
+ * Chooses the editor's line separator, because by default the editor would replace CRLF with LF. If the text mixes both, carriage returns
+ * are kept as ordinary characters.
+ */
 function lineEndOf(text: string): string {
   return /\r\n/.test(text) && !/(?:^|[^\r])\n/.test(text) ? '\r\n' : '\n';
 }

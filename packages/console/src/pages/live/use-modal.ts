@@ -10,8 +10,8 @@ interface Modal {
 /**
  * Opens a modal dialog for as long as it is rendered. `onEnd` must stop rendering it.
  *
- * It does not wait for the `close` event. Browsers only queue that event (HTML standard, "close the dialog") and may handle the next key
- * press first, so the dialog would swallow the key that opens it again.
+ * `onEnd` is called without waiting for the `close` event. Browsers only queue that event (HTML standard, "close the dialog"), and may
+ * handle the next key press first. A shortcut that opens the dialog again would then be lost.
  */
 export function useModal(onEnd: () => void): Modal {
   const ref = useRef<HTMLDialogElement>(null);

@@ -83,7 +83,10 @@ export function useWrites(cluster: string): Writes {
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
 }
 
-/** Replaces the values in an undo with the revision at which etcd has them, because the browser must not store values. */
+/**
+ * Prepares an undo for storage in the browser, which must not store etcd values. Each value is replaced with the revision at which it can
+ * be read from etcd.
+ */
 function withoutValues(undo: readonly LiveChange[], writtenAt: number): LiveChange[] {
   return undo.map((change) => (change.put === undefined ? change : { ...change, put: { revision: writtenAt - 1 } }));
 }

@@ -32,7 +32,7 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
   const run = (action: UserAction): void => {
     void acting.run(async () => queries.setQueryData(['live-users', path], await ask<LiveUsers>(path, {}, action)));
   };
-  // Deleting a user or a role cannot be undone here, so its name is typed first.
+  // Deleting a user or a role cannot be undone here, so the user must first confirm by typing its name.
   const act = (action: UserAction): void => {
     if (action.action === 'delete-user' || action.action === 'delete-role') setRemoved(action);
     else run(action);
@@ -136,7 +136,10 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
   );
 }
 
-/** Grants a role to a user. It needs a button press, because a keyboard user passes through the other options of the list. */
+/**
+ * Grants a role to a user. Selecting a role is not enough; a button must be pressed too. Otherwise a keyboard user would grant each role
+ * while moving through the list.
+ */
 function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; roles: readonly string[] }): ReactNode {
   const texts = useAdminTexts();
   const [chosen, setChosen] = useState('');

@@ -66,7 +66,8 @@ export function TopBar(props: {
     name: names[page],
     place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
-  // In a fleet, the audit tab is beside the cluster list instead. A one-time link gets no tab, because its only user can read the terminal.
+  // Add the audit log tab for a single cluster. In a fleet, that tab is beside the cluster list instead. A session from a one-time link
+  // gets no tab, because its only user can read the log in the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }

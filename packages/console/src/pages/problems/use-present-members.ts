@@ -16,7 +16,10 @@ export interface PresentMembers {
   outages: HealthProblem[];
 }
 
-/** Returns the current state of the members. If the console's server cannot reach them, it uses the watcher's last observation. */
+/**
+ * Returns the current state of the members. If the console's server cannot reach the members, it uses the last observation of the watcher
+ * service.
+ */
 export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';

@@ -44,7 +44,7 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
     const { id } = await send<{ id: string }>('host-restores', body);
     return { host, id };
   } catch (error) {
-    // The error is returned, so that the other hosts continue.
+    // Return the error instead of throwing it, so that the restores on the other hosts continue.
     return { host, error: error as Error };
   }
 }

@@ -1,6 +1,6 @@
 /**
- * How long the download link is shown. The server keeps a snapshot file for an hour after its last response about it, and this is a minute
- * less.
+ * How long the download link of a snapshot file is shown. The server deletes the file an hour after it was last requested, so the link
+ * expires a minute earlier.
  */
 const KEPT_MS = 59 * 60_000;
 

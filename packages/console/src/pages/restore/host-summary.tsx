@@ -17,7 +17,10 @@ export function HostSummary(props: {
   hosts: HostRestores;
   /** Another restore of this cluster is running. */
   isRunning: boolean;
-  /** False while the chosen point in time is unknown or the member list is invalid. The plan may then belong to earlier input. */
+  /**
+   * Whether the form is complete. It is false while the chosen point in time is unknown or the member list is invalid. The shown plan may
+   * then be for earlier input.
+   */
   isReady: boolean;
   onAnother: () => void;
 }): ReactNode {

@@ -56,7 +56,8 @@ export function RestorePage(props: RestoreProps): ReactNode {
 
 /**
  * Asks which revision to restore and in what form, and shows the plan beside the questions. `useKept` preserves the answers across reloads.
- * `wanted` is `all` members in one place, the members on their own `hosts`, `one` member, or a snapshot `file`.
+ * `wanted` is one of `all` (all members on one machine), `hosts` (each member on its own host), `one` (a single member) and `file` (a
+ * snapshot file).
  * @param newest The newest backup. It is given only if the server can write a snapshot file to download.
  */
 function Wizard({
@@ -72,7 +73,10 @@ function Wizard({
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
-  /** Freezes the newest point in time once its download has started, because a newer backup would start another file. */
+  /**
+   * The point in time whose download has started. It stays fixed, because otherwise each new backup would start writing another snapshot
+   * file.
+   */
   const [begun, setBegun] = useState<Point>();
   const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
   const [safeBump, setSafeBump] = useKept('safeBump', true);

@@ -13,7 +13,8 @@ const EN = {
   all: (count: number) => (count === 1 ? 'The whole cluster, one member' : `The whole cluster, ${count} members`),
   allWhy: 'A new data directory for each member. Together they start as one cluster.',
   hosts: 'Each member on its own host',
-  hostsWhy: 'The restorer service on each host writes the data directory of that member. All members start with the same data.',
+  hostsWhy:
+    'The restorer service on each host writes the data directory of that member. All members start with the same data.',
   pool: 'Restorer pool',
   poolOf: (member: string) => `Restorer pool on the host of ${member}`,
   poolWhy: 'The pool is the ETCD_OPS_RESTORE_POOL of the restorer on that host. It defaults to the member name.',
@@ -35,7 +36,8 @@ const EN = {
   download: (name: string, bytes: string) => `Download ${name}, ${bytes}`,
   fileOf: (bytes: string) => `1 file of about ${bytes}`,
   dirs: 'Data directories',
-  dirsWhy: 'For the whole cluster or one member. You get a command that writes the data directories on the machine where you run it.',
+  dirsWhy:
+    'For the whole cluster or one member. You get a command that writes the data directories on the machine where you run it.',
   dirOf: (bytes: string) => `${bytes} for each member`,
   members: 'Members (etcd --initial-cluster)',
   membersWrong: 'Write each member as name=https://address:2380, with commas between them.',
@@ -48,7 +50,8 @@ const EN = {
   rootWhy: 'The path must be inside a directory that the restorer may write to (ETCD_OPS_RESTORE_ROOTS).',
   who: 'Who watches this cluster?',
   watched: 'Kubernetes, or other clients that remember revisions',
-  watchedWhy: 'The revision is bumped above every revision that clients have seen, so that the clients reload their caches.',
+  watchedWhy:
+    'The revision is bumped above every revision that clients have seen, so that the clients reload their caches.',
   unwatched: 'No client',
   unwatchedWhy: 'Revisions stay exactly as they were.',
   happens: 'What will happen',

@@ -34,7 +34,10 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
   const [safeBump, setSafeBump] = useKept('safeBump', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
-  /** Freezes the newest point in time once its download has started, because a newer backup would start another file. */
+  /**
+   * The point in time whose download has started. It stays fixed, because otherwise each new backup would start writing another snapshot
+   * file.
+   */
   const [begun, setBegun] = useState<Point>();
   const [token] = useState(newClusterToken);
   const newest = begun ?? timeline.newest;
@@ -105,7 +108,7 @@ export function RestoreSummary(props: {
     queryKey: ['snapshot-plan', cluster, at, safeBump],
     queryFn: async () => {
       const query = { watched: String(safeBump) };
-      // The plan is stored with its point in time, so that an old plan keeps its own command until the new one arrives.
+      // Store the plan together with its point in time. While a new plan loads, the old plan is then still shown with the matching command.
       return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'), query)) };
     },
     placeholderData: keepPreviousData,

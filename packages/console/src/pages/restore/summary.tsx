@@ -25,7 +25,10 @@ interface SummaryProps {
   onAnother: () => void;
   /** Another restore of this cluster is running. */
   isRunning: boolean;
-  /** False while the chosen point in time is unknown or the member list is invalid. The plan may then belong to earlier input. */
+  /**
+   * Whether the form is complete. It is false while the chosen point in time is unknown or the member list is invalid. The shown plan may
+   * then be for earlier input.
+   */
   isReady: boolean;
 }
 
@@ -115,7 +118,7 @@ export function RestoreProgress(props: {
   cluster: string;
   id: string;
   onAgain: () => void;
-  /** Set if this is one of several restores on the members' hosts. The caller then shows the next steps once for all. */
+  /** Set if this is one of several restores on the members' hosts. The parent component then shows the next steps, once for all members. */
   member?: string;
   starts?: RestorePlan['starts'] | undefined;
 }): ReactNode {

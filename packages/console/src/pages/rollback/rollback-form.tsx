@@ -32,8 +32,9 @@ interface RollbackFormProps {
 }
 
 /**
- * The form that confirms and starts a rollback, and shows its progress. A rollback deletes keys that were created later. `plan.confirm`
- * lists the risky kinds of those deletions, and the user must allow each kind or keep its objects.
+ * The form that confirms and starts a rollback, and shows its progress. A rollback deletes keys that were created after the chosen point in
+ * time. `plan.confirm` lists the kinds of objects whose deletion is risky, such as volumes. For each kind, the user must either allow the
+ * deletion or keep the objects.
  */
 export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
   const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];

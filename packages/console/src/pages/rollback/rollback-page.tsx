@@ -37,8 +37,8 @@ interface RollbackProps {
 }
 
 /**
- * Shows the plan that rolls the selected keys back to the revision in the URL (`place.at`). Without a revision, it undoes the last change
- * of one key. A URL that selects nothing never means all keys.
+ * Shows the plan that rolls the selected keys back to the revision in the URL (`place.at`). Without a revision, the plan undoes the last
+ * change of one key. If the URL selects no keys, the page does not default to all keys.
  */
 export function RollbackPage(props: RollbackProps): ReactNode {
   const { place } = props;
@@ -75,7 +75,8 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     refetch,
     isFetching,
   } = useQuery({
-    // Each write refetches the `plan` queries. A last-change plan must not be refetched, because it would then undo the rollback itself.
+    // Give the plan that undoes a key's last change a different query key, because every write refetches the `plan` queries. After the
+    // rollback, a refetched plan would offer to undo the rollback itself.
     queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
     queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
     enabled: at !== undefined,

@@ -21,7 +21,10 @@ export function Bursts(props: {
   bursts: readonly Burst[];
   /** Whether the deleted keys exist again. */
   isBack: (burst: Burst) => boolean;
-  /** Whether an alarm above the chart already describes this burst. Its label then only links to the point in time before it. */
+  /**
+   * Whether an alarm above the chart already describes this spike of deletions. If so, the label only links to the point in time before the
+   * deletions.
+   */
   isShownAbove: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {
@@ -83,8 +86,8 @@ function onResize(listener: () => void): () => void {
 }
 
 /**
- * Gives each label, in order, the side of its bar on which it covers no other label. Positions and width are fractions of the chart's
- * width.
+ * Places each label, in order, on the side of its bar where it covers no other label. Positions and the label's width are fractions of the
+ * chart's width.
  */
 function sidesOf(shares: readonly number[], width: number): ('right' | 'left' | undefined)[] {
   const taken: (readonly [number, number])[] = [];

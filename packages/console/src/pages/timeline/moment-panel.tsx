@@ -26,7 +26,7 @@ interface PanelProps {
   bursts: Activity['bursts'];
   /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
-  /** Whether this panel has the page's main button. It is false while a problem has that button. */
+  /** Whether this panel shows the page's one highlighted (main) button. It is false while a problem above shows that button. */
   hasMain: boolean;
 }
 

@@ -13,8 +13,8 @@ import { TimelineBrowser } from './timeline-browser.tsx';
 import { useReach } from './use-reach.ts';
 
 /**
- * The first page for a repository or file that the console reads directly. No service monitors that cluster, so problems come from
- * polling its members. Deletion alarms come from the pins (retention holds) that they left in the repository.
+ * The start page for a repository or snapshot file that the console reads directly. No service monitors that cluster, so the console finds
+ * problems by polling the members itself. It finds deletion alarms by the pins that those alarms created in the repository.
  */
 export function StoredTimelinePage(props: {
   place: ClusterPlace;

@@ -22,7 +22,7 @@ interface TimelineProps {
   isDown: boolean;
   /** The states before the deletions that are shown above the chart. */
   alarms: readonly { timeline: number; revision: number }[];
-  /** Whether the timeline has the page's main button. It is false while a problem has that button. */
+  /** Whether the timeline shows the page's one highlighted (main) button. It is false while a problem above shows that button. */
   hasMain: boolean;
   /** Whether the page already shows the store's error, so that this component must not repeat it. */
   isFailureShown: boolean;
@@ -42,7 +42,8 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   const stored = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
   const [first] = useState(() => rangeWith(stored, nowMs));
   const [chosenRange, setRange] = useState<RangeName>();
-  // Until the user chooses a range, the range grows with a new cluster's backups, so that all of them stay visible in the first hour.
+  // For a new cluster, the default time range grows with the backups during the first hour, so that all of them stay visible. That stops
+  // once the user chooses a range.
   const isYoung = first !== undefined && RANGES[first] < RANGES.hour;
   const range = chosenRange ?? (isYoung ? rangeWith(stored, nowMs) : first) ?? 'hour';
   /** The time to keep in view. If the backups ended more than a month ago, the view starts at their end instead of now. */

@@ -32,7 +32,7 @@ export function placeOfBurst(
   page: 'keys' | 'undelete',
   { before, namespace, under, select }: Burst,
 ): ClusterPlace {
-  // Restorers of version 0.2 send no selection.
+  // Fall back to the namespace or the prefix, because the restorer service of version 0.2 sends no `select` field.
   const keys: Selection = select ?? (namespace === undefined ? { prefix: under } : { namespace });
   return { page, cluster, at: `${before.revision}@${before.timeline}`, select: JSON.stringify(keys) };
 }

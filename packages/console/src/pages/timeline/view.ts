@@ -28,7 +28,8 @@ const MARGIN = 0.02;
 const LENGTH_MS_MIN = 10_000;
 
 /**
- * Returns a view that ends now, or earlier if `includedMs` would be outside it. It moves by whole bars, so that the bars keep their counts.
+ * Returns the time span for the chart to show. It ends now, or earlier if `includedMs` would otherwise be outside it. The span moves only
+ * by whole bars, so that each bar keeps covering the same interval.
  */
 export function viewOf(range: RangeName, nowMs: number, includedMs: number = nowMs): View {
   const length = RANGES[range];
@@ -72,7 +73,8 @@ export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, store
 }
 
 /**
- * Whether the previous bars may stay visible while new ones load. That is so if the axis has moved only slightly, as after a new backup.
+ * Returns whether the previous bars may stay visible while new ones load. They may if the time axis has moved only slightly, as it does
+ * after a new backup.
  */
 export function isStillInPlace({ from, to }: Pick<Activity, 'from' | 'to'>, { fromMs, toMs }: View): boolean {
   const movedMs = Math.max(Math.abs(Date.parse(from) - fromMs), Math.abs(Date.parse(to) - toMs));
@@ -143,7 +145,7 @@ export function barsPath(
     .join('');
 }
 
-/** Returns the deletes of the steps in which a labelled deletion began, and 0 for the others. */
+/** Returns a delete count for each bar of the chart: the bar's count if a labelled deletion began in it, and otherwise 0. */
 export function barsOfBursts(view: View, deletes: readonly number[], bursts: Activity['bursts']): number[] {
   const steps = new Set(bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)));
   return deletes.map((count, step) => (steps.has(step) ? count : 0));

@@ -47,7 +47,10 @@ export function useDestination(select: Selection): Destination {
   return { fields, isTyping: typed !== settled, typed, setTyped, setKubeTarget };
 }
 
-/** Offers to restore beside the original or through an API server, and to roll back instead. */
+/**
+ * Offers the alternatives to an undelete in place: restoring to another namespace or prefix, writing through an API server, or rolling back
+ * instead.
+ */
 export function OtherWays({
   place,
   select,
@@ -65,7 +68,8 @@ export function OtherWays({
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
   const { kubeTarget } = destination.fields;
-  // A failing target returns no plan, but the selector must stay so that the user can switch back.
+  // If the selected API server fails, there is no plan and so no list of servers. Keep the selector visible anyway, so that the user can
+  // switch back.
   const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
   const through = targets.length > 0 && (
     <label className="field">

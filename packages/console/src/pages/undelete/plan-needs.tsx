@@ -10,8 +10,8 @@ export function mustWait({ terminating, skipsTerminating }: Needs): boolean {
 }
 
 /**
- * Warns of obstacles to an undelete or rollback: namespaces in Terminating, the objects whose finalizers block them (`holders`), and
- * missing objects that the restored ones refer to.
+ * Warns about obstacles to an undelete or rollback. These are namespaces that are still Terminating, the objects whose finalizers block
+ * those namespaces (`holders`), and missing objects that the restored objects refer to.
  */
 export function PlanNeeds({ plan }: { plan: Needs }): ReactNode {
   const texts = useUndeleteTexts();

@@ -16,7 +16,7 @@ interface PlanVolumesProps {
     UndeleteSummary,
     'volumes' | 'keepCommands' | 'keepPlan' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
   >;
-  /** The API route that applies the plan. `/return` is that of an undelete. */
+  /** The API route that applies the plan: `/return` for an undelete, and `/rollback` for a rollback. */
   route: '/return' | '/rollback';
   /** The request behind the plan. It is undefined if this page may not write. */
   request: object | undefined;

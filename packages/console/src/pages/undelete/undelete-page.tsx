@@ -98,7 +98,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     // A plan against the running cluster is recomputed whenever the page opens. A plan between two backups never changes, and is cached.
     ...(isRunning || kubeTarget !== undefined ? { gcTime: 0 } : { staleTime: Infinity }),
   });
-  // Writing through an API server needs no access to etcd. The server then sends the confirmation token `plan.plan` only if it may write.
+  // Writing through a Kubernetes API server needs no access to etcd. In that case, the console's server sends the confirmation token
+  // (`plan.plan`) only if writing is allowed.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
   const isHere = canWrite && !isLimited && plan?.plan !== undefined;
   const what = useSelectionName(select, { place, timeline, moment });
@@ -172,7 +173,8 @@ function useSelectionName(select: Selection, { place, timeline, moment }: Undele
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const time = 'deletion' in select ? moment?.time : undefined;
-  // The time of the chosen point may equal that of the deletion that follows it, or be slightly later.
+  // Allow a margin when searching for the deletion. The chosen point in time comes before the deletion, but its timestamp may be the same
+  // or slightly later.
   const query =
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
   const { data } = useDeleted(place.cluster, timeline, query);

@@ -21,7 +21,8 @@ export function SinceTools(props: {
   const texts = useUsageTexts();
   const found = useFoundMoment(cluster, ({ id }) => onSince(id));
   const spanMs = since?.time === undefined || shownMs === undefined ? undefined : shownMs - Date.parse(since.time);
-  // The server rounds a time down to a backed-up revision, so a preset also matches a span that is up to 20% longer.
+  // Find the preset that matches the chosen span. The server rounds a time down to a backed-up revision, so the span may be up to 20%
+  // longer than the preset.
   const chosen = (Object.keys(SPANS_MS) as Span[]).find(
     (span) => spanMs !== undefined && spanMs >= SPANS_MS[span] && spanMs < SPANS_MS[span] * 1.2,
   );

@@ -17,8 +17,8 @@ export interface VersionPlace {
 const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
 
 /**
- * Parses a page of ListObjectVersions, which has the same format in S3 and OSS. Both SDKs put versions and delete markers into separate
- * lists, and so lose the order of entries from the same second.
+ * Parses a page of ListObjectVersions, which has the same format in S3 and OSS. The SDKs' parsers are not used, because they put versions
+ * and delete markers into separate lists. That loses the order of entries from the same second.
  * @throws WrongAnswer when it is not a list as these services write it.
  */
 export function parseVersionPage(body: Buffer): VersionPage {
@@ -30,7 +30,7 @@ export function parseVersionPage(body: Buffer): VersionPage {
   if (element(rest, 'IsTruncated') !== 'true') return { versions };
   const keyMarker = element(rest, 'NextKeyMarker') ?? '';
   if (keyMarker === '') throw new WrongAnswer('a truncated list of versions without a marker');
-  // The key alone would skip the remaining versions of that key.
+  // The token includes the version id as well as the key. With the key alone, the next page would skip the remaining versions of that key.
   return { versions, next: JSON.stringify([decode(keyMarker), decode(element(rest, 'NextVersionIdMarker') ?? '')]) };
 }
 

@@ -61,9 +61,9 @@ export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>)
 }
 
 /**
- * Checks that an error response came from the store. Those of S3 and OSS are empty, or are XML documents with the root element Error. A 404
- * page from another server must not be mistaken for a missing object, because a pin that seems to be missing no longer protects its
- * backups.
+ * Checks that an error response came from the store. The error responses of S3 and OSS are either empty, or XML documents with the root
+ * element `Error`. A 404 page from another server must not be mistaken for a missing object. For example, a pin that seems to be missing
+ * would no longer protect its backups.
  * @throws WrongAnswer
  */
 export function assertRefusal(answer: WireAnswer): void {

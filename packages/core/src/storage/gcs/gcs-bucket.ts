@@ -44,7 +44,7 @@ import {
 import type { GcsSpec } from './gcs-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** Cache TTL of the bucket's retention policy, so that reading the locks of thousands of objects fetches it only once. */
+/** How long the bucket's retention policy is cached, so that reading the locks of thousands of objects fetches the policy only once. */
 const POLICY_KEPT_MS = 60_000;
 const JSON_TYPE = 'application/json; charset=UTF-8';
 const CONTENT_TYPE = 'application/octet-stream';
@@ -52,8 +52,8 @@ const CONTENT_TYPE = 'application/octet-stream';
 /**
  * A bucket of Google Cloud Storage. All requests follow the reference of the JSON API, and "Perform resumable uploads".
  *
- * A large object is sent as a resumable upload. Parts that are composed afterwards could be uploaded in parallel, but each part is an
- * object, which a locked bucket would keep. An unfinished resumable upload costs nothing, and expires after a week.
+ * A large object is sent as a resumable upload. Uploading parts in parallel and composing them is avoided, because each part would be an
+ * object that cannot be deleted from a locked bucket. An unfinished resumable upload costs nothing, and expires after a week.
  */
 export class GcsBucket implements RemoteBucket {
   readonly limits: BucketLimits;
@@ -115,8 +115,8 @@ export class GcsBucket implements RemoteBucket {
       },
     );
     if (typeof outcome === 'string') return this.#requireBucket<'created'>(`Writing ${key}`, outcome);
-    // An organisation or bucket policy also causes a 412, so the object's existence is checked. Source: "HTTP status and error codes for
-    // JSON".
+    // Check that the object really exists, because an organisation or bucket policy can also cause the status 412. Source: "HTTP status and
+    // error codes for JSON".
     if ((await this.stat(key, { signal })) !== undefined) return 'exists';
     throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
   }
@@ -153,7 +153,7 @@ export class GcsBucket implements RemoteBucket {
 
   async listPage(prefix: string, options: PageOptions): ReturnType<RemoteBucket['listPage']> {
     const { after } = options;
-    // `startOffset` includes the name itself.
+    // `startOffset` is inclusive, so the page may begin with the key `after` itself.
     return await this.#list(`Listing ${prefix}`, { prefix, startOffset: after }, options, (items) => ({
       objects: items
         .filter(({ name }) => name !== after)
@@ -219,7 +219,8 @@ export class GcsBucket implements RemoteBucket {
     if (typeof stored === 'number') return stored;
     if (stored !== 'gone') {
       if (Number(stored.size) === total?.bytes && stored.crc32c === checksum) return 'complete';
-      // Google rejects an upload with a wrong checksum. An emulator ignores the checksum, and appends a retried piece twice.
+      // Delete the corrupt object. Google itself rejects an upload with a wrong checksum, but an emulator ignores the checksum, and may
+      // append a retried piece twice.
       await this.#delete(key, { signal, versionId: stored.generation });
     }
     const detail =
@@ -310,13 +311,16 @@ export class GcsBucket implements RemoteBucket {
     return `${this.#path}/o/${encodeURIComponent(key)}`;
   }
 
-  /** Throws for a missing bucket, which is the only meaning of a 404 for a request that needs no existing object. */
+  /** Throws if the bucket is missing. For a request that needs no existing object, a 404 can only mean that the bucket does not exist. */
   #requireBucket<Result>(action: string, result: Result | 'no bucket'): Result {
     if (result !== 'no bucket') return result;
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });
   }
 
-  /** Handles a download's 404 or 416. Any server could have sent that plain text, so the object's metadata must confirm it. */
+  /**
+   * Handles the status 404 or 416 for a download. These responses are plain text that any server could have sent, so the object's metadata
+   * is fetched to confirm them.
+   */
   async #withoutContent(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);

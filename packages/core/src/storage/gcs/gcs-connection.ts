@@ -19,7 +19,7 @@ export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
   headers?: WireRequest['headers'];
 }
 
-/** Sends requests of the JSON API with the tokens of Google's library. */
+/** Sends requests to the Cloud Storage JSON API, authorised with tokens from Google's auth library. */
 export class GcsConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
@@ -82,8 +82,8 @@ export class GcsConnection implements Dialect {
       this.secrets = [headers.get('authorization')?.replace(/^Bearer /, '') ?? ''];
       return Object.fromEntries(headers);
     } catch (error) {
-      // The token source is discarded, because the library remembers that it found no metadata server, which may only have been slow to
-      // start.
+      // Discard the token source, so that the next request creates a new one. The library would otherwise remember that it found no
+      // metadata server, although that server may only have been slow to start.
       this.#tokens = undefined;
       const detail = error instanceof Error ? error.message : 'no token';
       throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });

@@ -94,7 +94,8 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
       bytes,
       versionId: etag,
       createdAtMs: Date.parse(item.timeCreated),
-      // The service lists the oldest generation first, and a page may end between two of the same millisecond.
+      // Use the generation number to order versions from the same millisecond. The listing order is not enough, because Google lists the
+      // oldest generation first, and a page may end between the two versions.
       ordinal: Number(etag),
       isCurrent: !(endedAtMs > 0),
       isDeleteMarker: false,

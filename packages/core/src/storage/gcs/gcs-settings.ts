@@ -76,7 +76,7 @@ export class GcsSettingsSource {
 
 async function findCredentialFile(place: string): Promise<string> {
   const found = await stat(place).catch(() => undefined);
-  // The read fails too, and throws an error that names the cause.
+  // If the path does not exist, try to read it anyway. The read then throws an error that names the cause.
   if (found === undefined) await readCredentialFile(place);
   if (found?.isDirectory() !== true) return place;
   const names = await readdir(place).catch((): string[] => []);

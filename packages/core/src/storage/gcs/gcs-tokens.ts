@@ -23,7 +23,7 @@ export interface TokenSource {
 
 /** Creates the client of Google's auth library that matches the type of the credential. */
 export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenSource {
-  // `noProxy` switches off the rules of the library, and `proxiedFetch` applies ours.
+  // `noProxy` disables the library's proxy handling, so that `proxiedFetch` can apply the proxy rules of etcd-ops.
   const clientOptions = {
     transporterOptions: {
       timeout: stretched(TOKEN_TIMEOUT_MS),
@@ -31,7 +31,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
       noProxy: [/./],
     },
   };
-  // Without a project the library would run gcloud to find one, and storage needs none.
+  // Pass a dummy project id. Cloud Storage needs none, but without one the library would run gcloud to find it.
   if (identity === 'sdk') return new GoogleAuth({ scopes: SCOPES, projectId: 'unused', clientOptions });
   switch (identity.type) {
     case 'external_account': {
@@ -41,7 +41,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
         options.transporterOptions = { timeout: stretched(TOKEN_TIMEOUT_MS) };
       }
       const client = ExternalAccountClient.fromJSON(options)!;
-      // The exchange of tokens has a transport of its own, which no option reaches (baseexternalclient.ts, 11.4).
+      // Replace the HTTP transport of the token exchange directly, because the library has no option for it (baseexternalclient.ts, 11.4).
       client['stsCredential']['transporter'] = client.transporter;
       return client;
     }
@@ -53,7 +53,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
     case 'service_account': {
       const client = new JWT({ ...clientOptions, scopes: SCOPES });
       client.fromJSON(identity);
-      // The key signs the token itself (AIP-4111), so a backup does not depend on a second service.
+      // Sign the token locally with the service account key (AIP-4111), so that backups do not depend on Google's token service.
       client.useJWTAccessWithScope = true;
       return client;
     }

@@ -10,8 +10,8 @@ import type { StreamWriteOptions, WriteOptions } from '../common/object-store.ts
 const COPY_CHUNK_BYTES = 4 * 1024 * 1024;
 
 /**
- * Syncs an ordinary file before it is renamed into place. Without it, the rename may survive a power failure while the content does not,
- * which leaves an empty file. With `mode`, sets the permissions as well.
+ * Syncs a regular file before it is renamed into place. Without the sync, a power failure could keep the rename but lose the content,
+ * leaving an empty file. With `mode`, it also sets the permissions.
  * @returns the file's size.
  */
 export async function syncFile(path: string, mode: number | undefined): Promise<number> {

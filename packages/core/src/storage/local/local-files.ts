@@ -55,7 +55,10 @@ export async function replaceFile(temporary: string, target: string): Promise<'c
   return 'created';
 }
 
-/** Publishes a file unless the name exists. link(2) fails then; it is the only atomic way to create a file that already has its content. */
+/**
+ * Gives a temporary file its final name, unless that name already exists. It uses link(2), which fails for an existing name. That is the
+ * only atomic way to create a complete file without overwriting another.
+ */
 export async function linkIfAbsent(temporary: string, target: string): Promise<'created' | 'exists'> {
   try {
     await link(temporary, target);

@@ -219,7 +219,8 @@ export class LocalStore implements ObjectStore {
   async #move(path: string, key: string, bytes: number): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
     const target = join(directory, basename(key));
-    // A move needs no extra space. But the file becomes permanent, and permanent files must leave more free space than temporary ones.
+    // Check the disk space although a move needs none. The file changes from temporary to permanent, and permanent files must leave more
+    // space free than temporary files.
     if (this.#keepsReserve) await requireObjectRoom({ key, folder: directory }, 0, bytes);
     const isMoved = await renameOnDevice(path, target);
     if (isMoved) await inheritOwner(target);
@@ -235,7 +236,8 @@ export class LocalStore implements ObjectStore {
       await inheritOwner(target);
       return result;
     } finally {
-      // After a rename the temporary file no longer exists. An error here must not hide an error of the write.
+      // Remove the temporary file, which no longer exists if the rename succeeded. Ignore errors, so that they do not hide an error of the
+      // write.
       await rm(temporary, { force: true }).catch(() => undefined);
     }
   }
@@ -252,8 +254,8 @@ export class LocalStore implements ObjectStore {
   }
 
   /**
-   * Runs a long write. It first waits until the mount responds, and then runs outside the mount's concurrency limit. Holding a slot would
-   * delay deltas, and the source of the data may need a slot too.
+   * Runs a long write. It first waits until the file system responds, and then writes outside the mount's limit of concurrent calls.
+   * Occupying a slot of that limit for the whole write would delay deltas, and could block reading the source data from the same mount.
    */
   async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));

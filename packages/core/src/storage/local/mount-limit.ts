@@ -14,8 +14,9 @@ const CALLS_MAX = 4;
 const slotsByMount = new Map<string, Semaphore>();
 
 /**
- * Limits the calls of this process to the mount of a folder. A call to a mount that hangs cannot be cancelled, and holds a thread of the
- * pool that all files, compression and name lookups share (docs.libuv.org, "Thread pool work scheduling").
+ * Limits the number of concurrent file system calls to the mount that contains a folder. A call to a hanging mount cannot be cancelled, and
+ * blocks a thread of libuv's pool. Without a limit, one mount could block the whole pool, which all file I/O, compression and DNS lookups
+ * share (docs.libuv.org, "Thread pool work scheduling").
  */
 export function mountLimit(folder: string, onRequest: OpenStoreOptions['onRequest'], mounts = readMounts()): Limit {
   // A folder that seems to be on the root file system may be a link to a network share, so it gets its own limit.

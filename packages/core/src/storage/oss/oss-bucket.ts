@@ -75,7 +75,8 @@ export class OssBucket implements RemoteBucket {
       async (sdk) => await sdk.put(key, bytes, { headers }),
     );
     if (done === 'FileAlreadyExists') return 'exists';
-    // A conditional put is not retried, because the retry would find the corrupted object and assume that another daemon wrote it.
+    // Do not retry a conditional put after a checksum mismatch. The retry would find the corrupted object, and assume that another daemon
+    // wrote it.
     this.#checkCrc(key, done.res.headers['x-oss-hash-crc64ecma'], crc64(bytes), { again: !ifAbsent });
     return 'created';
   }
@@ -92,7 +93,10 @@ export class OssBucket implements RemoteBucket {
     return found === 'NoSuchKey' ? undefined : remoteObject(key, found.res.headers);
   }
 
-  /** Names are URL-encoded, because XML cannot represent every character that a foreign object's name may contain. */
+  /**
+   * Lists one page of objects. It requests URL-encoded names, because objects from other programs may have characters in their names that
+   * XML cannot represent.
+   */
   async listPage(prefix: string, { after, next, signal }: PageOptions): Promise<ListPage> {
     const from = next === undefined ? { 'start-after': after } : { 'continuation-token': next };
     const query = queryOf({ prefix, 'max-keys': PAGE_KEYS, 'encoding-type': 'url', ...from });
@@ -139,8 +143,8 @@ export class OssBucket implements RemoteBucket {
   }
 
   /**
-   * Compares the checksum of the object with those of its parts. If the connection breaks here, the outcome is unknown, because OSS
-   * completes the upload regardless.
+   * Completes a multipart upload, and checks the object's checksum against the checksums of its parts. If the connection breaks during this
+   * call, the outcome is unknown, because OSS may complete the upload anyway.
    */
   async completeUpload({ key, uploadId, parts }: UploadedParts, { signal }: RequestOptions): Promise<void> {
     const list = parts.map(({ partNumber, etag }) => ({ number: partNumber, etag }));
@@ -200,7 +204,7 @@ export class OssBucket implements RemoteBucket {
     const object = await this.stat(key, options);
     if (object === undefined) return undefined;
     const retainUntilMs = object.modifiedAtMs + worm.days * 86_400_000;
-    // Until a policy is locked, its owner can withdraw it.
+    // An unlocked policy counts as `governance`, because the bucket's owner can still withdraw it.
     return { retainUntilMs, mode: worm.enabled ? 'compliance' : 'governance', legalHold: false, ofBucket: true };
   }
 
@@ -244,7 +248,7 @@ function crcOfParts(parts: readonly PartReceipt[]): string {
   );
 }
 
-/** The SDK signs empty values differently from OSS, so they are omitted. */
+/** Builds query parameters without empty values, because the SDK and OSS calculate different signatures for empty values. */
 function queryOf(query: Record<string, string | undefined>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(query).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),

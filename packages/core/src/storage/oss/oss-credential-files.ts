@@ -46,8 +46,9 @@ const profilesSchema = z.object({
 });
 
 /**
- * Reads the configuration of the `aliyun` command, with profiles of the modes `AK` and `StsToken`. Without a name, uses its current
- * profile, and returns nothing if that has another mode; a profile requested by name must be usable.
+ * Reads credentials from the configuration file of the `aliyun` CLI. Only profiles with the mode `AK` or `StsToken` are supported. Without
+ * a profile name, it uses the CLI's current profile, and returns nothing if that profile has another mode. An unsupported profile that is
+ * requested by name is an error.
  */
 export function credentialProfile(path: string, wanted: string | undefined): OssCredentialSource {
   const name = wanted === undefined ? `the file ${path}` : `the profile ${wanted} of ${path}`;
@@ -104,7 +105,7 @@ async function readText(path: string, name: string): Promise<string | undefined>
   }
 }
 
-/** The parser's message is dropped, because it would quote the text. */
+/** Parses and validates a JSON credentials file. The parser's error message is dropped, because it would quote secrets from the file. */
 function parseJson<T>(text: string, schema: z.ZodType<T>, name: string): T {
   const value = tryParseJson(text);
   if (value === undefined) throw unusable(name, 'it is not JSON');

@@ -13,9 +13,9 @@ export const KEY_VARIABLES = [
 ] as const;
 
 /**
- * Lists the sources of an OSS access key, in order. A source in the store's spec (`named`) is used alone, and so is one in
- * `ALICLOUD_APPLICATION_CREDENTIALS` or `..._JSON`. Otherwise the order is: environment variables, OIDC role, CLI profile, ECS instance
- * role.
+ * Lists the places in which to look for an OSS access key, in order. If the store's configuration names a source (`named`), only that
+ * source is used. The same holds for `ALICLOUD_APPLICATION_CREDENTIALS` and `..._JSON`. Otherwise the order is: environment variables, OIDC
+ * role, CLI profile, ECS instance role.
  */
 export function ossCredentialSources(
   named: { directory?: string; file?: string; profile?: string } | undefined,
@@ -50,8 +50,8 @@ export function machineEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS
 }
 
 /**
- * Loads code with debug output disabled. If the environment enables it for all libraries, this code would write requests, including tokens,
- * to standard error.
+ * Loads a library with its debug output disabled. If the environment enables debug output for all libraries, the OSS SDK would otherwise
+ * write its requests, including tokens, to standard error.
  */
 export function loadedSilently<T>(load: () => T, env: NodeJS.ProcessEnv = process.env): T {
   const asked = env['DEBUG'];

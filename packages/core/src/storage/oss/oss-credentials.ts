@@ -95,7 +95,10 @@ export class OssCredentialChain {
     });
   }
 
-  /** A temporary failure of a source (a metadata service, a file being replaced) does not discard a valid key. */
+  /**
+   * Reads the access key from one source. If the source fails temporarily, such as a metadata service or a file that is being replaced, the
+   * current key is kept while it is valid.
+   */
   async #ask(source: OssCredentialSource): Promise<OssCredentials | undefined> {
     try {
       return await source.read();

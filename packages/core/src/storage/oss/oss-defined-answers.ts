@@ -34,8 +34,8 @@ const DEFINED = {
 export type OssOperation = keyof typeof DEFINED;
 
 /**
- * Describes a response that did not come from OSS, which the SDK would read as an empty list. Returns undefined for a valid response, or if
- * there was no response.
+ * Detects a response that did not come from OSS, and returns a description of it. The SDK would read such a response as an empty list.
+ * Returns undefined for a valid response, or if there was no response.
  */
 export function wrongOssAnswer({ answer, failure }: OssExchange, operation: OssOperation): WrongAnswer | undefined {
   if (failure !== undefined || answer === undefined) return undefined;

@@ -67,7 +67,10 @@ export function ossFailure(
   });
 }
 
-/** OSS has no specific error for a bucket in another region: it denies access, or reports an invalid argument. */
+/**
+ * Returns the error for a bucket that is in another region, if the response indicates that. OSS has no specific error code for this case:
+ * it denies access, or reports an invalid argument.
+ */
 function wrongRegionError(
   { code, message: words, requestId, endpoint: actualEndpoint }: OssRejection,
   { bucket, endpoint, action }: { bucket: string; endpoint: OssEndpoint; action: string },

@@ -22,7 +22,7 @@ interface CallOptions {
   subres?: Record<string, string>;
 }
 
-/** One bucket with one key. Each method sends one request. */
+/** The SDK client for one bucket and one access key. Each method sends one request. */
 export interface OssSdk {
   put(name: string, body: Buffer, options: CallOptions): Promise<WithHeaders>;
   getStream(

@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { readDocument, StoreHttp, type StoreHttpOptions } from '../common/store-http.ts';
 
-/** One SDK request, with what the SDK cannot pass on: an abort signal, and the parts of the response that it drops. */
+/** The state of one SDK request. It carries what the SDK does not pass through: the abort signal, and the raw response. */
 export interface OssExchange {
   signal?: AbortSignal | undefined;
   /** Set if the caller reads the response body. The SDK then receives an empty body. */
@@ -76,7 +76,10 @@ export class OssTransport {
   }
 }
 
-/** For an endpoint that is an IP address, the SDK sends the host name of a public region: use the host of the URL instead. */
+/**
+ * Returns the headers to send, without the SDK's `Host` header, so that the host of the URL applies. If the endpoint is an IP address, the
+ * SDK would send the host name of a public region.
+ */
 function wireHeaders(headers: SdkRequest['headers']): Record<string, string> {
   const plain: Record<string, string> = {};
   for (const [name, value] of Object.entries(headers)) {

@@ -5,8 +5,9 @@ import type { RequestOptions } from '../remote/remote-bucket.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import type { OssCalls } from './oss-calls.ts';
 
-// ali-oss has no calls for ObjectWorm, so these use its general request. The requests follow Alibaba's pages PutObjectRetention and
-// ListObjectVersions, and api_op_object_worm.go and api_op_bucket_objectwormconfiguration.go of its SDK for Go.
+// The ali-oss SDK has no methods for object locks (ObjectWorm), so the functions in this file use its generic `request` method. Sources:
+// Alibaba's pages PutObjectRetention and ListObjectVersions, and api_op_object_worm.go and api_op_bucket_objectwormconfiguration.go in its
+// SDK for Go.
 
 /** Lists one page of object versions. Needs the permission oss:ListObjectVersions. */
 export async function listOssVersions(
@@ -31,7 +32,10 @@ export async function listOssVersions(
   );
 }
 
-/** Names a version in a request. The SDK signs it only as a subresource. */
+/**
+ * Returns the request parameter that selects an object version. It must be passed as a subresource, because the SDK does not sign it
+ * otherwise.
+ */
 export function ossVersion({ versionId }: VersionChoice): { versionId?: string } {
   return versionId === undefined ? {} : { versionId };
 }

@@ -5,7 +5,7 @@ import type { ObjectStore } from '../common/object-store.ts';
 import { PART_BYTES_MIN } from '../common/store-spec.ts';
 import { STORE_BEHAVIOURS, TRIAL_LOCK_MS, type BehaviourName } from './store-behaviours.ts';
 
-/** These failures say nothing about what the store can do. */
+/** The error codes that make a test inconclusive, because they say nothing about what the store supports. */
 const INCONCLUSIVE = [
   'STORE_UNREACHABLE',
   'STORE_BUSY',
@@ -64,7 +64,7 @@ export async function probeStore(
   }
   if (await remove()) return { results, isClean: true };
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
-  // The only object that can be left is the one that the last test locked for a few seconds.
+  // Wait for the trial lock to expire. The only object that can be left is the one that the last test locked for a few seconds.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {
     results,

@@ -6,7 +6,7 @@ import { fetchAll } from '../../base/prefetch.ts';
 import { listFolders } from '../common/list-folders.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 
-/** All providers end a page after 1,000 objects. */
+/** The number of objects in the pagination test. It is above the page size of all providers, which is 1,000. */
 const PAGING_OBJECTS = 1_100;
 const REQUESTS_PARALLEL = 16;
 const RACING_WRITERS = 8;
@@ -120,7 +120,7 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
 }
 
 async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
-  // If the store caches listings, it will remember this empty one.
+  // List the folder while it is empty. A store that caches listings will then wrongly return the empty listing again after the write.
   await collect(store.list(folder, { signal }));
   const key = keyOf('object');
   await store.put(key, randomBytes(77));

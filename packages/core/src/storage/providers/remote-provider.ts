@@ -22,7 +22,7 @@ export interface RemoteProvider {
   metadataVariable: string;
   /**
    * Returns the schema of the provider-specific settings. zod is passed in, so that help and shell completion can read the provider table
-   * without loading it.
+   * without loading zod.
    */
   settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
   /** The flags for those settings, by option name (`storeAddressing`). Flags of other providers are ignored. */

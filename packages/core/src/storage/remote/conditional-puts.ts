@@ -1,8 +1,8 @@
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /**
- * The number of test puts that a server must accept before it counts as ignoring the condition. One is not enough, because a retry in the
- * layer below may hide a rejection: the existing object then looks like the result of an earlier attempt.
+ * The number of test puts that a server must accept before it is considered to ignore the "if absent" condition. One test is not enough. If
+ * the put is retried, the retry layer mistakes the existing object for the result of its own earlier attempt, and hides the rejection.
  */
 const TRIALS = 3;
 

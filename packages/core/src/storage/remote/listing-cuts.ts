@@ -1,11 +1,14 @@
-/** The planned length of a page, in samples of half a page. It is a little below 2, because one key too many costs another request. */
+/**
+ * The expected key range of one page, as a multiple of the range of the half page that is used as a sample. It is slightly below 2, because
+ * one key too many would cost another request.
+ */
 const RUNS_OF_A_PAGE = 1.875;
 
 /**
- * Chooses the keys (cuts) that split the rest of a bucket listing into key ranges (stretches), which can be listed in parallel. Our object
- * names contain ascending, zero-padded numbers, so the cuts are extrapolated from `run`, a sample of keys that were just listed. For a run
- * from `d/0100` to `d/0200`, ranges of two `pages` end at `d/0575`, `d/0950` and so on. A wrong guess costs requests, but loses no keys.
- * `until` is the last wanted key, or undefined for the end of the folder. `pieces` is the maximum number of ranges.
+ * Chooses the keys ("cuts") that split the rest of a bucket listing into ranges, which can be listed in parallel. Our object names contain
+ * ascending, zero-padded numbers, so the cuts are extrapolated from `run`, a sample of keys that were just listed. For example, with a
+ * sample from `d/0100` to `d/0200` and `pages` set to 2, the ranges end at `d/0575`, `d/0950` and so on. A wrong guess costs requests, but
+ * loses no keys. `until` is the last wanted key, or undefined for the end of the folder. `pieces` is the maximum number of ranges.
  */
 export function listingCuts(
   run: { first: string; last: string },

@@ -5,7 +5,7 @@ import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
 import type { PartReceipt, RemoteBucket, RemoteObject, Upload } from './remote-bucket.ts';
 
-/** Timeout for removing the parts of a failed upload; the sweep removes whatever remains. */
+/** The timeout for removing the parts of a failed upload. `sweepAbandoned` later removes any parts that remain. */
 const ABORT_TIMEOUT_MS = 30_000;
 
 export interface MultipartUpload extends WriteOptions {

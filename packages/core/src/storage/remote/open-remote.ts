@@ -87,7 +87,7 @@ export function remoteStoreOf(
 function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): RemoteBucket {
   if (signal === undefined) return inner;
   setMaxListeners(0, signal);
-  // The fact `stopping` makes a worker return its task to the queue instead of failing it.
+  // `facts.stopping` tells a worker to return its task to the queue instead of marking it as failed.
   const stopping = () =>
     new EtcdOpsError('CANCELLED', { message: 'The process is stopping', facts: { stopping: 'process' } });
   return aroundEachRequest(inner, async (_, send) => {
@@ -97,8 +97,8 @@ function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): Rem
 }
 
 /**
- * Limits the concurrent requests and the upload rate of one process. A reader releases its slot at the first byte, so that readers that
- * depend on each other cannot deadlock.
+ * Limits the concurrent requests and the upload rate of one process. A download counts against the request limit only until its first byte
+ * arrives. Otherwise downloads that wait for each other could deadlock.
  */
 function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBucket {
   const slots = new Semaphore(limits.requestsInFlightMax);

@@ -6,7 +6,8 @@ import type { ReadOptions } from '../common/object-store.ts';
 
 export const PIECE_BYTES = 4 * 1024 * 1024;
 /**
- * All downloads of a process share 16 buffers, which total 64 MiB. Each download can always have two, so that it never waits for another.
+ * The number of download buffers. All downloads of a process share 16 buffers, which total 64 MiB. Each download may always have two
+ * buffers, so that it never waits for another download.
  */
 const BUFFERS = { shared: 16, own: 2 };
 /**
@@ -57,8 +58,9 @@ export async function* readPieces(
 }
 
 /**
- * Frees the sockets' buffers while they are still in V8's young generation. V8 would otherwise count them as heap growth, and scan the
- * whole heap 80 times per gigabyte, which is a third of the CPU time of a restore.
+ * Runs a minor garbage collection regularly, to free the sockets' receive buffers while they are in V8's young generation. V8 would
+ * otherwise count them as heap growth, and scan the whole heap 80 times per gigabyte. Those scans would take a third of the CPU time of a
+ * restore.
  */
 function collectReceived(bytes: number): void {
   uncollectedBytes += bytes;

@@ -5,7 +5,10 @@ import type { RemoteBucket } from './remote-bucket.ts';
 
 /** Maximum number of key ranges (stretches) of one listing that are fetched in parallel. */
 const STRETCHES_MAX = 8;
-/** Maximum numbers of pages waiting for the reader, of the current stretch and of all stretches: they limit memory. */
+/**
+ * The limits for fetched pages that the caller has not read yet, for the current key range and for all ranges together. They bound the
+ * memory of a listing.
+ */
 const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
 /**
@@ -66,7 +69,10 @@ class Listing {
   /** In key order; the first one is being read. */
   readonly #stretches: Stretch[] = [];
   #pagesSeen = 0;
-  /** Many readers need only the first keys, so no second page is requested while the first one is being read. */
+  /**
+   * Whether the caller is still reading the first page. No second page is requested until then, because many callers need only the first
+   * keys.
+   */
   #isOnFirstPage = false;
   #failure: { error: unknown } | undefined;
   #changed = Promise.withResolvers<void>();
@@ -122,7 +128,7 @@ class Listing {
     while (!stretch.done) {
       while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
       if (this.#stopped.signal.aborted) return;
-      // Other stretches may have finished in the meantime, so that new ones can start.
+      // Try to split the rest of this range, because other ranges may have finished in the meantime and freed capacity.
       if (this.#split(stretch, page)) return;
       const { prefix, after } = stretch;
       page = await this.#bucket.listPage(prefix, { signal: this.#signal, next, after, pageKeysMax: this.#pageKeysMax });
@@ -146,7 +152,7 @@ class Listing {
     return this.#stretches.reduce((unread, { pages }) => unread + pages.length, 0) >= PAGES_UNREAD_MAX;
   }
 
-  /** Hands the keys after a page to further stretches, if there is capacity for them, and returns whether it did. */
+  /** Splits the keys after a page into further ranges that are listed in parallel, if there is capacity. Returns whether it did so. */
   #split(stretch: Stretch, { objects }: Page): boolean {
     const ranges = this.#rangesAfter(stretch, objects);
     if (ranges === undefined) return false;
@@ -158,8 +164,8 @@ class Listing {
   }
 
   /**
-   * Splits the keys after a page into ranges. The rest of the page's last folder is listed with that folder as the prefix, so that a range
-   * that was guessed beyond the folder's end returns nothing, instead of repeating the first page of the next folder.
+   * Splits the keys after a page into ranges. The rest of the page's last folder is listed with that folder as the prefix. A guessed range
+   * beyond the end of the folder then returns nothing. Without the prefix, each such range would fetch the first page of the next folder.
    */
   #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];
@@ -169,7 +175,7 @@ class Listing {
     if (this.#isIgnored?.(last) === true) return beyond;
     const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1 - beyond.length;
     if (pieces < 1 || !middle.startsWith(folder)) return undefined;
-    // A long list gets longer stretches, because each of them ends with a page that is only partly needed.
+    // Use longer ranges for a long listing, because each range ends with a page that is partly wasted.
     const pages = Math.max(2, this.#pagesSeen >>> 2);
     const cuts =
       this.#pagesSeen < PAGES_BEFORE_CUTS ? [] : listingCuts({ first: middle, last }, { until, pieces, pages });

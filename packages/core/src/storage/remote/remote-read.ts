@@ -9,8 +9,8 @@ import { storeFailure } from '../common/store-failures.ts';
 /** Maximum number of consecutive connections that end without any data. */
 const FRUITLESS_MAX = 5;
 /**
- * A connection counts as slow once its reader has waited `behindMs` longer than it would at 200 MB/s. Above that rate, more connections
- * only cost CPU.
+ * The threshold at which a download is split over several connections. A connection counts as slow once the download is `behindMs` behind a
+ * rate of 200 MB/s. Above that rate, more connections would only cost CPU.
  */
 const SLOW = { behindMs: 100, bytesPerMs: 200_000 };
 
@@ -81,7 +81,10 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
   }
 }
 
-/** Opens a range, and compares the ETag of the response itself. Some servers ignore If-Match, and others reject their own ETag in it. */
+/**
+ * Opens a byte range, and checks by the response's ETag that the object has not been replaced. If-Match is not used, because some servers
+ * ignore it, and others reject even their own ETag.
+ */
 async function openRange(
   bucket: RemoteBucket,
   key: string,
@@ -109,7 +112,10 @@ function idleMs(): number {
   return performance.now() - (user + system) / 1_000;
 }
 
-/** HTTP has no range that is counted from the end but stops before it, so the size is requested first. */
+/**
+ * Requests a byte range. HTTP cannot express a range that is counted from the end but stops before the end. For such a range, the object's
+ * size is requested first.
+ */
 async function fetchRange(
   bucket: RemoteBucket,
   key: string,

@@ -180,7 +180,8 @@ export class RemoteStore implements ObjectStore {
 
   async #foldersOfKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     const names = new Set(this.#listings.trustsOrder ? await skipThroughFolders(this, prefix, options) : []);
-    // While skipping through the folders, it may have turned out that the server lists `prod/` before `prod-eu/`.
+    // Use this result only if the server still appears to list in byte order. While skipping from folder to folder, it may have listed
+    // `prod/` before `prod-eu/`.
     if (this.#listings.trustsOrder) return [...names];
     for await (const { key } of this.list(prefix, options)) {
       const end = key.indexOf('/', prefix.length);

@@ -2,7 +2,10 @@ import { isEtcdOpsError } from '../../base/errors.ts';
 import type { SweepOptions } from '../common/object-store.ts';
 import type { RemoteBucket, UnfinishedUpload } from './remote-bucket.ts';
 
-/** An upload older than this multiple of the age limit is abandoned, even if the times of its parts are unknown. */
+/**
+ * If the store does not report when an upload's parts arrived, the upload counts as abandoned once it is this many times older than
+ * `olderThanMs`.
+ */
 const AGES_MAX = 7;
 
 /**
@@ -34,7 +37,10 @@ export async function sweepUploads(
   return swept;
 }
 
-/** Returns whether a part has arrived since then; also true when this is unknown. */
+/**
+ * Returns whether an upload may still be running, because one of its parts arrived after the cutoff time. It also returns true if that is
+ * unknown.
+ */
 async function mayBeActive(
   bucket: RemoteBucket,
   { key, uploadId }: UnfinishedUpload,

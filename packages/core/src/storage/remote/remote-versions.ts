@@ -30,7 +30,7 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connec
     },
     async ofKey(key, { signal } = {}) {
       assertKey(key);
-      // A key sorts before all longer keys that begin with it.
+      // Only the first result matters, because a key sorts before all longer keys that begin with it.
       for await (const first of listHistories(bucket, storePrefix + key, signal)) {
         return first.key === storePrefix + key ? first.versions : [];
       }
@@ -48,7 +48,10 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connec
   };
 }
 
-/** The versions of one key may fill many pages, so the last key of a page waits for the next page. */
+/**
+ * Lists the versions below a prefix, grouped by key. The last key of a page is held back until the next page is read, because the versions
+ * of one key may span several pages.
+ */
 async function* listHistories(
   bucket: RemoteBucket,
   prefix: string,

@@ -10,7 +10,7 @@ import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts'
 import { readFully } from '../../file-io/read-fully.ts';
 
 const FILE_READ_BYTES = 1024 * 1024;
-/** Maximum number of consecutive pieces of which the store keeps nothing. */
+/** The upload fails after this many consecutive requests from which the store has kept no bytes. */
 const FRUITLESS_MAX = 5;
 
 export interface ResumableUpload extends WriteOptions {
@@ -79,7 +79,7 @@ class Session {
       bytes += chunk.length;
       checksum = crc32c(chunk, checksum);
     }
-    // The reader of the parts reports a file that has changed.
+    // Give up on the single request if the file's size has changed. `PartReader` reports that as an error afterwards.
     if (bytes !== file.bytes) return;
     this.total = { bytes, crc32c: checksum };
     try {

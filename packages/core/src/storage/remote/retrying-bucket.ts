@@ -11,14 +11,16 @@ import { readRange } from './remote-read.ts';
 import { NoCredentialsError, StoreBusyError, storeFailure, WrongAnswerError } from '../common/store-failures.ts';
 
 /**
- * The maximum number of attempts after errors that are only rarely temporary, for example because a gateway is restarting or a metadata
- * service is slow once. The limit is low, so that permanent causes such as a wrong port or missing credentials are reported quickly.
+ * The maximum number of attempts after errors that are usually permanent, such as a wrong port or missing credentials. A few retries cover
+ * the temporary cases, such as a restarting gateway or a slow metadata service. The limit is low, so that permanent causes are reported
+ * quickly.
  */
 const DOUBTFUL_ATTEMPTS_MAX = 3;
 /** A shorter failure is not reported as an outage. */
 const OUTAGE_MS_MIN = 2_000;
 /**
- * The requests that keep retrying during an outage. A restore writes only its hold, and can do without it, so it never waits for a write.
+ * The requests that keep retrying during an outage. Writes are not among them, because a restore writes only its `hold` record, and can
+ * continue without it.
  */
 const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 
@@ -76,7 +78,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
       hasAnswered = hasSucceeded = true;
       return result;
     } catch (error) {
-      // Later reads, which only diagnose the failure, must not wait through the outage again.
+      // Stop waiting for outages from now on. Later reads only diagnose this failure, and must not wait through the same outage again.
       if (wait !== undefined && isRetriable(error)) wait.isOver = true;
       throw explainDeadline(error, inner, options.signal);
     }

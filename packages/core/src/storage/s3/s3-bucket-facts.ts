@@ -104,7 +104,7 @@ function ruleOf(rule: S3LifecycleRule): LifecycleRule {
     moveByDate: dayOf(transition?.Date),
     storageClass: transition?.storageClass,
     expireVersionsAfterDays: rule.NoncurrentVersionExpiration?.NoncurrentDays,
-    // A deleted backup has only one version, which a rule that spares the newest ones never removes.
+    // A rule that keeps the newest noncurrent versions never removes a deleted backup, because a backup has only one version.
     expiresAllVersions: (rule.NoncurrentVersionExpiration?.NewerNoncurrentVersions ?? 0) > 0 ? false : undefined,
     abortUploadsAfterDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation,
   });

@@ -38,7 +38,10 @@ function replaceCrc32(client: S3Client, checksums: Exclude<UploadChecksums, 'crc
   );
 }
 
-/** The parts of an upload may only carry the kind of checksum that was announced at its start, and the SDK announces none by itself. */
+/**
+ * Announces CRC-32 when a multipart upload starts. S3 accepts only the announced kind of checksum on the parts, and the SDK announces none
+ * by itself.
+ */
 function announceCrc32(client: S3Client): void {
   client.middlewareStack.add(
     (next, context) => async (args) => {

@@ -85,7 +85,8 @@ export function createS3Client({
     requestChecksumCalculation: checksums === 'crc32' ? 'WHEN_SUPPORTED' : 'WHEN_REQUIRED',
     // Our file formats have their own checksums, which protect data from the writer's memory to the reader's.
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // Servers and proxies that ignore the header would delay each part by six seconds, and the SDK would not use our CA for such requests.
+    // Do not send `Expect: 100-continue`. A server or proxy that ignores that header would delay each part by six seconds, and the SDK
+    // would not use our CA for such requests.
     expectContinueHeader: false,
     logger: SILENT,
     requestHandler: handlerOf(proxyEnv),
@@ -107,14 +108,17 @@ export function createS3Client({
   return client;
 }
 
-/** Amazon stores a CRC of its own. Other servers differ in what they support, but all check the signed SHA-256 of the payload. */
+/**
+ * Chooses the checksum to send with uploads. Amazon stores the CRC-32 with the object. Other servers differ in which checksums they
+ * support, but all verify the signed SHA-256 of the payload.
+ */
 function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecksums {
   return spec.checksums ?? (isAmazon(endpoint) ? 'crc32' : 'md5-of-small');
 }
 
 /**
- * Returns the proxy settings for requests to STS. The SDK would use the same settings as for the bucket, although NO_PROXY often lists only
- * a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
+ * Returns the proxy settings for requests to STS, the AWS token service. The bucket's settings cannot simply be reused, as the SDK would
+ * do, because NO_PROXY often lists only a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
  */
 function tokenProxyOf({ region = 'us-east-1' }: S3Settings, place: S3Place, env: Environment): S3Place['proxyEnv'] {
   const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;

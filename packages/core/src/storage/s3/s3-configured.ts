@@ -50,7 +50,7 @@ export async function configuredKeys(
   if (named === undefined && ofVariables[0] !== undefined) return ofVariables;
   const { configFile, credentialsFile } = await loadSharedConfigFiles();
   const settings = { ...configFile[named ?? 'default'], ...credentialsFile[named ?? 'default'] };
-  // The keys of such a profile only serve to assume its role.
+  // Ignore the keys of a profile that has a role. They are used only to assume that role, and not to access the bucket.
   return 'role_arn' in settings ? [] : names.map((name) => nonEmpty(settings[name]));
 }
 

@@ -25,7 +25,10 @@ export type S3Send = <Result>(request: S3Request<Result>) => Promise<Result>;
 
 /** Provides a client for the current credentials and settings, and converts its errors. */
 export class S3Connection {
-  /** An error response to HEAD has only a status, so an unknown access key looks like a missing permission. Both trigger a renewal. */
+  /**
+   * Allows the cached credentials to be reloaded. A denied request triggers a reload too, because an error response to HEAD has no body, so
+   * an unknown access key looks like a missing permission.
+   */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS', 'STORE_DENIED'],
     renew: async () => await this.#renewCredentials(),
@@ -35,7 +38,10 @@ export class S3Connection {
   readonly #environment: Environment;
   #current: Opened | undefined;
   #opening: { settings: S3Settings; opened: Promise<Opened> } | undefined;
-  /** The SDK's credentials are kept across clients, because each request creates a new client until the bucket has been reached. */
+  /**
+   * The SDK's resolved credentials, which are reused by later clients. Until the bucket has been reached, each request creates a new
+   * client, and would otherwise resolve the credentials again.
+   */
   #resolved: { key: string; provider: S3ClientResolvedConfig['credentials'] } | undefined;
   /** The region that the store has reported, which overrides the region in the settings. */
   #region: string | undefined;
@@ -118,7 +124,10 @@ export class S3Connection {
     );
   }
 
-  /** Sends a listing to get an error with a body. The error response to HEAD has no body that could name the region or an expired token. */
+  /**
+   * Sends a list request after a HEAD request has failed, to learn the cause. An error response to HEAD has no body, so it cannot name the
+   * bucket's region or an expired token.
+   */
   async #fetchErrorWithBody(
     error: unknown,
     client: S3Client,

@@ -61,10 +61,14 @@ async function profileRecords(text: string): Promise<KeyRecord[]> {
   }
 }
 
-/** The header is the first line with two known names, because a spreadsheet may put a title above it. */
+/**
+ * Parses a table such as CSV. Its header is the first line with two known field names, because a spreadsheet may put a title above the
+ * header.
+ */
 function tableRecords(text: string, isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
   for (const delimiter of ',;\t|') {
-    // A quoted cell may hold delimiters and line breaks. It spans lines only if it ends with its quote, which a stray quote does not.
+    // A quoted cell may contain delimiters and line breaks. A cell may span lines only if its closing quote is at the end of the cell, so a
+    // stray quote cannot swallow the following lines.
     const ends = `${delimiter}\n`;
     const cells = new RegExp(
       `([${ends}])( *"(?:[^"]|"")*"(?=\\s*(?:[${ends}]|$))| *"(?:[^"\n]|"")*"|[^${ends}]*)`,

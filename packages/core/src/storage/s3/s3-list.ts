@@ -3,7 +3,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { parseListPage, wholeSeconds, type ListPage } from '../common/list-page.ts';
 import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 
-/** Empty list that the SDK parses instead of the real one. */
+/** An empty listing. It is given to the SDK in place of the real response, which our faster parser has already read. */
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListBucketResult></ListBucketResult>');
 
 /**
@@ -51,7 +51,7 @@ export function sdkListPage(
   }));
   if (page.IsTruncated !== true) return { objects };
   if (page.NextContinuationToken !== undefined) return { objects, next: page.NextContinuationToken };
-  // A truncated listing that is mistaken for a complete one would lead to wrong restore plans and wrong garbage collection.
+  // Fail here, because treating a truncated listing as complete would lead to wrong restore plans and wrong garbage collection.
   throw new EtcdOpsError('STORE_REFUSED', {
     message: `Listing ${prefix}: ${store} says that the list is truncated, but gives no continuation token`,
     remedy: { en: 'The store must support ListObjectsV2.', zh: '存储必须支持 ListObjectsV2。' },

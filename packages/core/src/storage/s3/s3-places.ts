@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 
-/** One way to reach a bucket. */
+/** One candidate for connecting to a bucket: an endpoint, an addressing style and proxy settings. */
 export interface S3Place {
   /** Undefined: Amazon's own endpoint for the region. */
   endpoint: string | undefined;
@@ -41,7 +41,7 @@ const CLOUDS = [
   'r2.cloudflarestorage.com',
   'storage.googleapis.com',
 ];
-/** Prefixes of their endpoints; a bucket name before one of them is not part of the endpoint. */
+/** Matches the start of the endpoint host names of those clouds. A bucket name in front of such a host name is not part of the endpoint. */
 const SERVICE = /^(?:s3|oss|cos|obs|tos)[.-]/;
 
 export function isAmazon(endpoint: string | undefined): boolean {
@@ -55,8 +55,8 @@ export function regionOfEndpoint(endpoint: string | undefined): string | undefin
 }
 
 /**
- * Lists the possible ways to reach a bucket, the most likely first. If there are several, a read decides (s3-find-place.ts). With a proxy,
- * the direct connection comes last: it reaches stores in the local network that are missing from NO_PROXY.
+ * Lists the candidates for connecting to a bucket, the most likely first. If there are several, s3-find-place.ts tries each with a read. If
+ * a proxy is configured, a direct connection is tried last, for stores in the local network that are missing from NO_PROXY.
  */
 export function s3Places(settings: S3Endpoint, { bucket, env }: { bucket: string; env: Environment }): S3Place[] {
   const styles = stylesOf(settings, bucket);
@@ -92,7 +92,7 @@ function withoutBucket(endpoint: string, bucket: string): string | undefined {
   return url.href.replace(/\/$/, '');
 }
 
-/** A bucket name before an IP address is invalid, and before a host without a domain it cannot be resolved. */
+/** Returns whether the host is an IP address or has no domain. `bucket.host` addressing cannot work for such a host. */
 function isBareHost(hostname: string): boolean {
   return isIP(hostname.replaceAll(/[[\]]/g, '')) !== 0 || !hostname.includes('.');
 }

@@ -2,7 +2,7 @@ import { crc32 } from '../../base/crc32.ts';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { readS3Failure } from './s3-errors.ts';
 
-/** Below this size, a SHA-256 costs less than the rest of the request. */
+/** The smallest body that is sent unsigned. For a smaller body, the SHA-256 for the signature costs less than the rest of the request. */
 const UNSIGNED_BYTES_MIN = 1024 * 1024;
 /** Statuses with which a server refuses this form of request: an unknown header, or a policy that requires signed payloads. */
 const FORM_REFUSED = [400, 403, 501];
@@ -45,9 +45,9 @@ export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { anno
 }
 
 /**
- * Tracks whether a server checks CRC-32. The first large body is signed and carries a CRC-32; later ones are sent unsigned only if the
- * server returned the same value. If the server stops returning it, or refuses, the same bytes are sent again signed, and so are all later
- * ones.
+ * Decides whether uploads may be sent unsigned, by testing whether the server verifies CRC-32. The first large body is signed and carries a
+ * CRC-32. Later bodies are sent unsigned only if the server returned the same CRC-32. If the server stops returning it, or refuses an
+ * unsigned body, that body is sent again signed, and so are all later bodies.
  */
 class ProvenUploads {
   readonly #announced: boolean;
@@ -68,7 +68,7 @@ class ProvenUploads {
     return isPart && body instanceof Uint8Array ? await this.#write(input, body, send) : await send(input);
   }
 
-  /** Starts an upload; if the server refuses the announcement, starts it without one. */
+  /** Starts a multipart upload that announces CRC-32 checksums. If the server refuses that, it starts the upload without them. */
   async #begin<Result extends { output: unknown }>(input: object, send: Send<Result>): Promise<Result> {
     if (this.#proven === false && !this.#announced) return await send(input);
     try {

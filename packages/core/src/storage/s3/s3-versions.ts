@@ -5,7 +5,7 @@ import type { RequestOptions } from '../remote/remote-bucket.ts';
 import type { S3Connection } from './s3-connection.ts';
 import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 
-/** Empty list that the SDK parses instead of the real one. */
+/** An empty listing. It is given to the SDK in place of the real response, which our own parser reads. */
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult></ListVersionsResult>');
 
 /** Lists one page of object versions. Needs the permission s3:ListBucketVersions. Directory buckets have no versions. */
