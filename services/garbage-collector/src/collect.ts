@@ -21,13 +21,16 @@ export interface CollectOptions {
   now: () => number;
   signal: AbortSignal;
   onRemoved?: (decision: RetentionDecision) => void;
-  /** Returns true if another daemon or fleet writes to the repository. Its retention policy then applies, and this run changes nothing. */
+  /**
+   * Returns true if another daemon or fleet writes to the repository. In that case, this run changes nothing, and leaves retention to the
+   * other daemon or fleet.
+   */
   isOfOthers?: (listed: readonly ListedWriter[]) => Promise<boolean>;
   /** Removes the temporary files and partial uploads of crashed processes. */
   sweep: () => Promise<number>;
 }
 
-/** Findings and actions of a run, as recorded in the history. */
+/** What a garbage collection found and did, as recorded in the task history. */
 export interface CollectReport {
   dryRun: boolean;
   kept: DecisionSummary;
@@ -39,7 +42,10 @@ export interface CollectReport {
   waiting: number;
   /** The number of marked backups that are due for deletion but still being read. */
   held: number;
-  /** Details of the `held` backups: since when the first has been due, how many are full snapshots, and one of their readers. */
+  /**
+   * Details of the backups that `held` counts: since when the first has been due for deletion, how many are full snapshots, and one of
+   * their readers.
+   */
   blocked?: { since: string; fulls: number; by: string };
   /** Objects that the store refused to delete, now or recently; deletion is retried later. */
   refused: { count: number; problems: { key: string; problem: string }[] };
@@ -47,7 +53,7 @@ export interface CollectReport {
   lost: { timeline: number; from: number; to: number; fromTime?: string; toTime?: string }[];
   /** The number of temporary files and partial uploads of crashed processes that were removed. */
   swept: number;
-  /** It is set only with `retention.extendLocks`. */
+  /** The number of object locks that were extended. It is set only with `retention.extendLocks`. */
   locksExtended?: number;
   /** True when the run changed the repository. */
   changed: boolean;
@@ -57,13 +63,15 @@ export interface DecisionSummary {
   /** The number of backups. A full snapshot and its manifest count as one. */
   count: number;
   byKind: Record<string, number>;
-  /** The reasons are keys of released JSON here, so their wording must not change. */
+  /**
+   * The number of backups for each reason. The reasons are keys in the JSON output of released versions, so their wording must not change.
+   */
   byReason: Record<string, number>;
-  /** The first of the keys, for display. */
+  /** The object keys of the first few backups, for display. */
   keys: string[];
 }
 
-/** Maximum number of keys shown: a history line must stay small, however much was removed. */
+/** The maximum number of object keys in a summary. An entry of the task history must stay small, however many backups were removed. */
 const SHOWN_MAX = 20;
 
 /**

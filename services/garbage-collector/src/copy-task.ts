@@ -8,7 +8,7 @@ export interface CopyTaskOptions {
   destination: DestinationSpec;
   source: ObjectStore;
   target: ObjectStore;
-  /** Applies the destination's retention there. */
+  /** Applies the destination's retention policy to the destination store. */
   collect: () => Promise<CollectReport>;
   clock: Clock;
   logger: Logger;
@@ -20,9 +20,9 @@ const KEYS_MAX = 8;
 
 /**
  * Copies the backups that are missing in a destination (a secondary store), and then applies the destination's retention policy. Objects
- * that this policy would remove are not copied. Pins are copied only to an off-site copy (`replica`), because the backups that they protect
- * may be large.
- * @throws EtcdOpsError of `copyRepository` and `collectGarbage`; objects copied before the error stay.
+ * that this policy would remove are not copied. Pins are copied only if the destination is an off-site copy (`replica`), because a pin
+ * makes the destination keep backups that may be large.
+ * @throws EtcdOpsError from `copyRepository` or `collectGarbage`. Objects that were copied before the error stay in the destination.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {
   const { spec, destination, source, target, collect, clock, logger, context } = options;
@@ -43,7 +43,8 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
     logger.error({ cluster, destination: name, damaged }, 'COPY: damaged objects of the source were not copied');
   }
   const { kept, changed: _, ...collected } = await collect();
-  // Everything else has been copied and garbage-collected by now. The task fails so that `status` and the notifications report this object.
+  // Fail the task if the destination has a different object under the same key, so that `status` and the notifications report that object.
+  // Everything else has already been copied and garbage-collected.
   if (differing[0] !== undefined) throw otherObject(differing[0], target.description);
   const summary = {
     destination: name,

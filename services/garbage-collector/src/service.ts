@@ -28,22 +28,26 @@ import { AbandonedSweep } from './sweep-abandoned.ts';
 import { garbageCollectorSettings, type GarbageCollectorSettings } from './settings.ts';
 
 const NAME = 'garbage-collector';
-/** Maximum attempts of a copy. With their pauses they take 15 minutes, so a brief outage of a store is not reported. */
+/**
+ * The maximum number of attempts of a copy task. The attempts and their pauses take 15 minutes, so a shorter outage of a store is not
+ * reported.
+ */
 const COPY_ATTEMPTS_MAX = 20;
 const KINDS = ['full', 'delta', 'leases', 'summary', 'orphan', 'damaged'] as const;
-/** Reasons for a removal: those codes of the core's decisions that remove something. */
+/** The reasons for which retention removes a backup. They are codes of the retention decisions in `@etcd-ops/core`. */
 const CAUSES = ['beyond-policy', 'unneeded', 'superseded', 'stranded', 'orphan'] as const;
 const STAGES = ['marked', 'waiting', 'held', 'refused'] as const;
 
 /**
- * The only service that deletes from repositories: it removes what the policy of a cluster, or of one of its destinations, no longer keeps.
+ * Creates the garbage collector, the only service that deletes from repositories. It removes the backups that the retention policy of a
+ * cluster, or of one of the cluster's secondary stores, no longer keeps.
  */
 export function createGarbageCollectorService(
   context: ServiceContext,
   settings: GarbageCollectorSettings = garbageCollectorSettings.parse({}),
 ): Service {
   const metrics = createGcMetrics(context.metrics);
-  // The loops are separate, so that a garbage collection never waits for a copy.
+  // Garbage collection and copying run in separate loops, so that a garbage collection never waits for a copy.
   return withPeers(context, { service: NAME, stores: 'all' }, (own) =>
     joinServices(NAME, [createCollectLoop(own, settings, metrics), createCopyLoop(own, settings, metrics)]),
   );
@@ -79,8 +83,8 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
     context,
     kind: 'copy',
     concurrencyMax: settings.copyConcurrencyMax,
-    // One dead letter reports that a destination refuses copies. The next task stays in the queue until it succeeds, with its
-    // newest failure in the status, instead of adding a dead letter each quarter of an hour.
+    // If a destination refuses copies, only the first task fails for good and becomes a dead letter. The next task is retried until it
+    // succeeds, and the status shows its newest failure. Otherwise a new dead letter would be added every 15 minutes.
     attemptsMax: (lastDone) => (lastDone?.ok === false ? Infinity : COPY_ATTEMPTS_MAX),
     async handler({ cluster, destination: name }, taskContext) {
       const spec = context.clusters.get(cluster);
@@ -93,7 +97,8 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
         collectors.set(name, collector);
         const { bus, clock } = context;
         const { lastDone, signal } = taskContext;
-        // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
+        // Record the destination in the repository before copying to it. A later removal of the destination from the spec is then noticed,
+        // even if no backup is taken in between.
         const keep = { store: source, bus, lastDone, clock, logger, signal };
         const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
         const retention = await collector.settleRetention(spec, keep, { name, store: target });
@@ -145,8 +150,9 @@ class Collector {
   }
 
   /**
-   * Extends the object locks first, so that retention finds each full snapshot locked for as long as its deltas. If the locks cannot be
-   * extended, retention still runs, and then the task fails, because the backups are less protected than configured.
+   * Extends the object locks, and then applies retention. The locks come first, so that retention finds each full snapshot locked for as
+   * long as its deltas. If the locks cannot be extended, retention still runs. The task then fails, because the backups are less protected
+   * than configured.
    */
   async run(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
     if (spec.retention.extendLocks !== true || this.#settings.garbageCollectorDryRun) {
@@ -202,7 +208,7 @@ class Collector {
   }
 }
 
-/** The list of kept objects belongs in a preview, not in each entry of the task history. */
+/** Returns the summary for the task history. It leaves out the list of kept objects, which only a preview needs. */
 function summaryOf(report: CollectReport): Record<string, unknown> {
   const { kept, changed: _, ...rest } = report;
   return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };

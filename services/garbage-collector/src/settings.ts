@@ -1,7 +1,7 @@
 import { booleanSetting, concurrencySetting, integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
-/** Settings of this process; the retention is in each cluster's spec. */
+/** The settings of the garbage collector process. The retention policy is set in each cluster's spec instead. */
 export const garbageCollectorSettings = z.object({
   garbageCollectorDryRun: booleanSetting({ default: false }).describe(
     'Runs garbage collection as a dry run, which logs and counts but deletes nothing.',

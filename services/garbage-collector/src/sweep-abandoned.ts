@@ -1,7 +1,10 @@
 import { clusterPrefix, describeError, isEtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** Interval between sweeps, unless the age limit is shorter. Leftovers cost storage but do no harm, so a rare check is enough. */
+/**
+ * The interval between two searches for leftovers, unless `olderThanMs` is shorter. Leftovers cost storage but do no harm, so a rare search
+ * is enough.
+ */
 const SWEEP_PERIOD_MS = 3_600_000;
 
 export interface SweepRequest {
@@ -23,7 +26,7 @@ export class AbandonedSweep {
   }
 
   /**
-   * A store that refuses this is reported, but does not stop the garbage collection.
+   * Removes the leftovers in one repository. If the store refuses, that is logged, and the garbage collection continues.
    * @returns the number of items removed.
    */
   async run({ store, cluster, olderThanMs, nowMs, signal }: SweepRequest): Promise<number> {

@@ -37,9 +37,9 @@ import { requestPacked, unpack } from './fleet/packed-answer.ts';
 export interface RemoteReadsOptions {
   bus: Bus;
   lines: FleetLines;
-  /** Shown as the source of the data. */
+  /** The location that the console shows as the source of the data. */
   place: string;
-  /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
+  /** The flags that a printed command needs to connect to the same NATS, such as `--nats nats://...`. */
   flags: readonly string[];
   /** Set if the console runs on the same host as a daemon, and can read its stores directly. */
   nearby?: NearbyClusters | undefined;
@@ -51,7 +51,7 @@ export interface RemoteReadsOptions {
  */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
-  /** Maps each cluster to the restorer that has its points in time open. */
+  /** Maps each cluster to the restorer replica that has opened the cluster's backups for reading. */
   readonly #readers = new Map<string, string>();
 
   constructor(options: RemoteReadsOptions) {
@@ -114,8 +114,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the timeline that the running cluster is on, according to the watcher. A cluster that is behind its backups, such as a restored
-   * copy, has none.
+   * Returns the timeline that the running cluster is on, according to the watcher. Returns undefined for a cluster that is behind its
+   * backups, such as a restored copy.
    */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
     const { clusters } = await this.#options.lines.read();
@@ -129,7 +129,7 @@ export class RemoteReads implements Reads {
   }
 
   async planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
-    // The newest backup of a fleet is only seconds behind the running cluster.
+    // By default, compare with the newest backup. In a fleet, it is only seconds behind the running cluster.
     const now = request.now ?? (await this.#newest(place.cluster));
     const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
     return { ...plan, command: [...plan.command, ...commandReach(this.#options, place.cluster).flags] };
@@ -162,7 +162,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the writer of snapshot files, which only a console beside a daemon has. In a fleet, restorers write those files.
+   * Returns the writer of snapshot files. A console has one only if it runs on the same host as a daemon. In a fleet, the restorers write
+   * those files.
    */
   #snapshots(): NearbyClusters['snapshots'] {
     if (this.#options.nearby === undefined) throw new HttpProblem('FILE_OF_RESTORER');

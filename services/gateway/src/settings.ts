@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/** The shared description of the `gateway-writer` settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const WRITER =
   'The NATS credentials of the user `gateway-writer`. A token works only if NATS has no accounts. With one of these settings, the console can read and change running clusters. By default, it can only read backups.';
 

@@ -21,7 +21,10 @@ export interface HistoryFacts {
   aged?: number | undefined;
 }
 
-/** Returns the revision to compact to. It is never beyond the backups, and is undefined when nothing may be compacted. */
+/**
+ * Returns the revision to compact to, or undefined if nothing may be compacted. The revision is never higher than the newest backed-up
+ * revision.
+ */
 export function compactionTarget(
   { head, stored = 0, aged = 0 }: HistoryFacts,
   { keepMs, keepRevisions }: Compaction,
@@ -32,13 +35,16 @@ export function compactionTarget(
   return target > 1 ? target : undefined;
 }
 
-/** Returns the newest revision that the cluster had reached by then, as far as backups show. etcd itself records no times. */
+/**
+ * Returns the newest revision that the cluster had reached at `timeMs`. It uses the times in the backups, because etcd itself records no
+ * times.
+ */
 export function revisionAt({ fulls, deltas }: TimelineInventory, timeMs: number): number | undefined {
   const seen = [
     ...fulls.map((full) => ({ revision: full.revision, atMs: seenMsOf(full) ?? 0 })),
     ...deltas.map(({ last, lastObservedMs }) => ({ revision: last, atMs: lastObservedMs })),
   ];
-  // A time of 0 means that it is unknown.
+  // Skip entries with the time 0, which means that the time is unknown.
   const before = seen.filter(({ atMs }) => atMs > 0 && atMs <= timeMs);
   return before.reduce<number | undefined>((newest, { revision }) => Math.max(newest ?? 0, revision), undefined);
 }
@@ -51,7 +57,10 @@ export interface CompactOptions {
   signal: AbortSignal;
 }
 
-/** Compacts the history that the spec does not keep. Returns the revision, or undefined when there is nothing to compact. */
+/**
+ * Compacts the history of etcd that the cluster's spec does not keep. Returns the new compact revision, or undefined if there is nothing to
+ * compact.
+ */
 export async function compactHistory(
   cluster: EtcdCluster,
   spec: ClusterSpec,
@@ -78,9 +87,9 @@ export async function compactHistory(
 }
 
 /**
- * Returns the newest backed-up revision of this cluster's history. After a restore there is none, so nothing is compacted until capture
- * resumes. Without deltas, a restore is detected by a different cluster id, or by a current revision below that of the newest full
- * snapshot.
+ * Returns the newest backed-up revision of this cluster's history. Right after a restore there is no such revision, so nothing is compacted
+ * until capture resumes. If deltas are disabled, a restore is detected by a different cluster id, or by a current revision that is lower
+ * than the revision of the newest full snapshot.
  */
 async function storedRevision(
   { member, head, clusterId }: { member: EtcdMember; head: number; clusterId: string },

@@ -4,10 +4,11 @@ import type { CallOptions, EtcdMember, WatchSink } from '@etcd-ops/etcd-client';
 const IGNORE_EVENTS: WatchSink = { created: () => {}, row: () => {}, batch: () => {}, progress: () => {} };
 
 /**
- * Returns the compact revision of a member, or -1 if it was never compacted. etcd reveals it by cancelling a watch from revision 1. Without
- * a compaction, that watch would deliver the whole history, so a read first checks that there was a new one.
+ * Returns the compact revision of a member, or -1 if the member was never compacted. etcd reports the compact revision when it cancels a
+ * watch from revision 1. If there was no compaction, such a watch would deliver the whole history instead. The function therefore first
+ * checks with a read whether there was a new compaction.
  * @param known The result of an earlier call, or -1. If that revision can still be read, nothing was compacted since.
- * @throws EtcdOpsError of etcd.
+ * @throws EtcdOpsError if a call to etcd fails.
  */
 export async function readCompactRevision(member: EtcdMember, known: number, options: CallOptions): Promise<number> {
   if ((await member.readAt(Math.max(1, known), options)) === 'ok') return known;

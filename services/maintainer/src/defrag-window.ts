@@ -5,12 +5,16 @@ export const ATTEMPTS_MAX = 3;
 /** The first pause before a retry, which gives a member time to restart or catch up. */
 export const FIRST_PAUSE_MS = 30_000;
 const PAUSE_MS_MAX = 600_000;
-/** A task without a window expires if the maintainer process started more than this long after the task's `tick`, its scheduled time. */
+/**
+ * A task without a maintenance window expires if the maintainer process started more than this long after the task's scheduled time
+ * (`tick`).
+ */
 const RESTART_MS_MAX = 600_000;
 
 /**
- * Returns the end of the maintenance window, after which no further member is defragmented. A user's request has no such deadline. A
- * scheduled task without a window may wait in the queue for any time, but expires if the maintainer started long after its tick.
+ * Returns the end of the maintenance window, after which no further member is defragmented. A task that a user requested has no such
+ * deadline. A scheduled task without a window may wait in the queue for any length of time. It expires only if the maintainer process
+ * started long after the task's scheduled time.
  */
 export function windowEndOf(
   { tick }: { tick?: string },
@@ -22,12 +26,12 @@ export function windowEndOf(
   return windowMs !== undefined || runningSinceMs > endMs ? endMs : undefined;
 }
 
-/** Returns the pause after an attempt that was refused, such as while a member is unhealthy. */
+/** Returns the pause before the next attempt after a defragmentation was refused, for example because a member is unhealthy. */
 export function pauseAfter(attempt: number): number {
   return backoffMs(attempt, { firstMs: FIRST_PAUSE_MS, maxMs: PAUSE_MS_MAX });
 }
 
-/** Returns how many attempts fit into the window. */
+/** Returns how many attempts fit into the maintenance window. */
 export function attemptsWithin(windowMs = 0): number {
   let attempts = 1;
   for (let atMs = pauseAfter(1); atMs < windowMs; atMs += pauseAfter(attempts)) attempts++;

@@ -17,7 +17,7 @@ import { maintainerSettings, type MaintainerSettings } from './settings.ts';
 
 const NAME = 'maintainer';
 
-/** Maintains running clusters: compacts their history, defragments them, and collects hashes of their rows. */
+/** Creates the maintainer service, which compacts and defragments running clusters, and records the hashes of their data. */
 export function createMaintainerService(
   context: ServiceContext,
   settings: MaintainerSettings = maintainerSettings.parse({}),
@@ -61,7 +61,7 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
     context,
     kind: 'defrag',
     concurrencyMax: settings.maintainerConcurrency,
-    // A user's request has no maintenance window, and is not retried for long, so that it cannot start hours later.
+    // A defragmentation that a user requested has no maintenance window. It is retried only briefly, so that it cannot start hours later.
     attemptsMax: (_, { cluster, tick }) =>
       tick === undefined ? ATTEMPTS_MAX : attemptsWithin(context.clusters.get(cluster)?.defrag.windowMs),
     backoffMs: pauseAfter,

@@ -2,7 +2,7 @@ import { DEFRAG_GAIN_MIN } from '@etcd-ops/bus';
 import { concurrencySetting, integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
-/** Settings of this process; those of one cluster are in its spec. */
+/** The settings of the maintainer process. The settings for a single cluster are in that cluster's spec. */
 export const maintainerSettings = z.object({
   maintainerConcurrency: concurrencySetting(64).describe(
     'How many clusters are defragmented at the same time. The members of a cluster are always defragmented one at a time. Default: 1, or up to 4 if each cluster takes more than 30 s.',

@@ -2,9 +2,9 @@ import type { MemberView } from '@etcd-ops/actions/defrag';
 
 /** Which members may be asked for a hash now. */
 export type WitnessPlan =
-  /** A compaction has left a cached hash. Requesting it costs nothing, so every member that has one is asked. */
+  /** The members have cached a hash during a compaction. Requesting a cached hash costs nothing, so every member that has one is asked. */
   | { kind: 'free'; members: MemberView[] }
-  /** One follower reads all its rows, and answers no other request meanwhile. */
+  /** One follower computes a hash by reading all its data, and answers no other request meanwhile. */
   | { kind: 'scan'; member: MemberView }
   | { kind: 'none'; reason: string };
 
@@ -13,23 +13,23 @@ export interface WitnessPlanInput {
   compactRevision: number;
   /** The compact revision of the newest recorded hash, or -1 if there is none. */
   lastCompactRevision: number;
-  /** When a member last had to read all its rows; undefined: never. */
+  /** When a member last computed a hash by reading all its data, or undefined if that never happened. */
   lastScanMs: number | undefined;
   nowMs: number;
-  /** `free` allows only the hashes that compactions leave. `follower` also allows a full scan on a follower. */
+  /** `free` allows only the hashes that etcd caches during compactions. `follower` also allows a full scan on a follower. */
   mode: 'free' | 'follower';
 }
 
-/** From this version on, members keep the hash of a compaction. */
+/** The first etcd version whose members cache the hash that they compute during a compaction. */
 const FREE_SINCE = [3, 5, 5] as const;
 const SCAN_EVERY_MS = 3_600_000;
 /** The smallest cluster in which a member may run a full scan. In a smaller cluster, the scan could block the quorum or the clients. */
 const MEMBERS_MIN = 3;
 
 /**
- * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. HashKV over all rows blocks the
- * member that computes it. So it is used only on followers of a healthy cluster of three or more, once an hour, and only where no
- * compaction gives the hash for free.
+ * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. A full scan, which is a HashKV call
+ * over all data, blocks the member that computes it. A full scan therefore runs at most once an hour, on a follower of a healthy cluster
+ * with at least three members, and only if no hash from a compaction is available.
  */
 export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const { members, compactRevision, lastCompactRevision, lastScanMs, nowMs, mode } = input;
@@ -57,7 +57,7 @@ export function planWitness(input: WitnessPlanInput): WitnessPlan {
   return { kind: 'scan', member: follower };
 }
 
-/** Versions are `3.5.16`, or `3.6.0-rc.1`. */
+/** Returns whether an etcd version caches the hash of a compaction. `version` has a form such as `3.5.16` or `3.6.0-rc.1`. */
 export function keepsHashes(version: string): boolean {
   const numbers = version.split(/[.-]/, 3).map(Number);
   for (const [index, wanted] of FREE_SINCE.entries()) {

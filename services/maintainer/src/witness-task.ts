@@ -53,14 +53,14 @@ export function createWitnessMetrics(metrics: Metrics) {
 }
 
 /**
- * The time allowed for a compaction, which continues after its revision is set. A member that is asked for a hash too early scans all its
- * rows.
+ * How long to wait for a compaction to finish. etcd continues to compact in the background after it has set the compact revision. A member
+ * that is asked for a hash before it has finished scans all its data.
  */
 const COMPACTION_MS = 60_000;
 
 /**
- * Stores *witnesses*: the HashKV results of members, with which backups are later compared. It asks for a hash only if that is free, or if
- * the spec allows the cost.
+ * Stores *witnesses*: the HashKV results of members, with which backups are later compared. A member is asked only if it has cached the
+ * hash during a compaction, or if the cluster's spec allows a full scan.
  */
 export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome> {
   const { spec, store, etcd, logger, clock, signal } = options;
@@ -70,7 +70,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     return nothing('no changes have been captured from this cluster yet');
   }
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
-  // The result of the previous task saves a listing of the store.
+  // Use the result of the previous task, which often makes a listing of the store unnecessary.
   const known = knownWitnesses(options.lastDone, timeline);
   const { members } = await readClusterView(etcd, {
     signal,
@@ -90,15 +90,15 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   };
   const guess = planFrom(known);
   if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
-  // No recorded hash has a revision below its own compact revision. Hashes from earlier compactions are needed only to find the time of the
-  // last full scan.
+  // List the recorded hashes only from a compact revision onwards, because the revision of a hash is never below its compact revision. The
+  // mode `follower` starts at an earlier compaction, because it must also find the time of the last full scan.
   const since = spec.proof.witnesses === 'follower' ? known.compactRevision : compactRevision;
   const from = { timeline, revision: Math.max(1, since) };
   const last = await readLastWitnesses(store, cluster, from, signal);
   const plan = planFrom(last);
   if (plan.kind === 'none') return nothing(plan.reason, { timeline, ...last });
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
-  // Checked before a member reads all its rows for a hash that could not be stored.
+  // Check the history first, so that no member scans all its data for a hash that could not be stored afterwards.
   const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
   if (history !== 'same') return nothing(HISTORY_MISMATCH[history], { timeline, ...last });
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
@@ -171,7 +171,7 @@ async function requestWitness(
     };
   } catch (error) {
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-    // The member restarted or was compacted further: the next compaction gives the next hash.
+    // The member has restarted, or was compacted again. Skip it, because the next compaction provides a new hash.
     logger.debug(
       { cluster: spec.name, endpoint: view.endpoint, reason: describeError(error) },
       'Could not get the hash of a member',
@@ -197,8 +197,9 @@ const HISTORY_MISMATCH: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>
 };
 
 /**
- * Checks whether a member continues the current timeline. After a restore with the same ids, its hashes belong to a diverged history that
- * the watcher has not detected yet. Stored under the old timeline, they would cause a false report of corruption.
+ * Checks whether a member's history continues the current timeline. After a restore that keeps the ids, the member has a diverged history,
+ * which the watcher may not have detected yet. If the member's hashes were stored under the old timeline, they would cause a false report
+ * of corruption.
  */
 async function checkHistory(
   member: EtcdMember,

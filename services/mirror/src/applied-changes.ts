@@ -3,8 +3,8 @@ import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/etcd
 import type { SourceRevision } from './source-revision.ts';
 
 /**
- * Removes from a revision of the source the changes that the user told the mirror to skip. A skip names either one whole revision, or the
- * deletions below a prefix up to a time (`beforeMs`) or a revision (`upTo`). A change without a value is a deletion.
+ * Returns a revision of the source without the changes that the user told the mirror to skip. Each skip request names either one whole
+ * revision, or the deletions under a prefix up to a time (`beforeMs`) or up to a revision (`upTo`). A change without a value is a deletion.
  */
 export function withoutSkipped(
   revision: SourceRevision,

@@ -23,9 +23,9 @@ export interface ClaimOptions {
 }
 
 /**
- * Checks that this mirror may write its key range in the target cluster: it continues its own checkpoint, or the range is free. `orders`
- * are the user's commands, such as repair or promote. `checkpoint.changedKey` records a write by another client. Returns whether the whole
- * range must first be compared with the source.
+ * Checks that this mirror may write to its key range in the target cluster. It may if the target has this mirror's checkpoint, or if the
+ * range is unused. `orders` are the user's commands, such as repair or promote. `checkpoint.changedKey` records a write by another client.
+ * Returns whether the whole range must first be compared with the source.
  * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED, MIRROR_RANGE_CHANGED, MIRROR_PROMOTED
  */
 export async function claimRange(target: MirrorTarget, options: ClaimOptions): Promise<{ mustCompare: boolean }> {
@@ -44,7 +44,10 @@ export async function claimRange(target: MirrorTarget, options: ClaimOptions): P
   return { mustCompare: mustCompare || foreignWrites === 'overwrite' };
 }
 
-/** @throws EtcdOpsError MIRROR_RANGE_OCCUPIED unless a first copy may write the range. */
+/**
+ * Checks that the target range is free for the mirror's first copy.
+ * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED if it is not.
+ */
 export async function refuseOccupied(options: ClaimOptions): Promise<void> {
   await refuseOverlap(options);
   if (!options.replace) await refuseData(options);

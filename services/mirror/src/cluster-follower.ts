@@ -3,12 +3,12 @@ import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
 
 /**
- * Maximum attempts of a copy that fails because the source compacts its revision. A retry compares the keys that were already copied, and
- * does not write them again.
+ * The maximum number of attempts to copy the source. An attempt fails if the source compacts the revision that is being read, and the next
+ * attempt then reads a newer revision. It compares the keys that were already copied, and does not write them again.
  */
 const COPIES_MAX = 5;
 
-/** Resyncs a mirror's target by copying the newest state of the running source cluster. It serves mirrors that read no backups. */
+/** Resyncs a mirror's target by copying the newest state of the running source cluster. Mirrors that read no backups use this class. */
 export class ClusterFollower {
   readonly #live: LiveSource;
   readonly #options: CopyWholeOptions;

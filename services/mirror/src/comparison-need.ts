@@ -3,7 +3,10 @@ import type { MirrorLeases } from './mirror-leases.ts';
 import type { RangeGuard } from './range-guard.ts';
 import { OrdersChanged } from './state-copier.ts';
 
-/** How long a promotion (the failover to the target) waits for a due resync. Backups usually lag the event stream by some seconds. */
+/**
+ * How long a promotion (the failover to the target) waits for a resync that is due. A resync reads the backups, which are usually some
+ * seconds behind the event stream.
+ */
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
 /**
@@ -24,8 +27,8 @@ export class ComparisonNeed {
   }
 
   /**
-   * Returns whether a promotion has waited long enough for the resync. It is called repeatedly during the wait. The wait is limited because
-   * the backups of a lost source may never reach the revision that the event stream had.
+   * Returns whether a promotion has waited long enough for the resync. It is called repeatedly during the wait. The wait is limited
+   * because, if the source is lost, its backups may never reach the revision that the mirror has already read from the event stream.
    */
   isOverdue(nowMs: number): boolean {
     this.#awaitedMs ??= nowMs;
@@ -33,7 +36,7 @@ export class ComparisonNeed {
   }
 
   /**
-   * Checks for foreign writes and expired leases from the time when no mirror ran.
+   * Checks whether other clients wrote to the range, or leases expired, while the mirror was not running.
    * @param head The target's revision when the checkpoint was read.
    */
   async begin(head: number, options: { replace: boolean }): Promise<void> {
@@ -55,7 +58,7 @@ export class ComparisonNeed {
 
   /**
    * Checks whether another client wrote to the range. MUST be called while no transaction is in flight.
-   * @param upTo The target revision up to which to check. `isPatient` waits longer for the watch to get there.
+   * @param upTo The target revision up to which to check. With `isPatient`, the check waits longer for the watch to reach that revision.
    */
   async judge(upTo?: number, { isPatient = false } = {}): Promise<void> {
     const { isDue } = this;
@@ -67,7 +70,8 @@ export class ComparisonNeed {
   /** Reads the mirror's checkpoint and the user's commands from the target again. */
   async reload(): Promise<void> {
     if ((await this.#guard.reload()) === 'changed') this.isDue = true;
-    // Another process of this mirror has written meanwhile. Adopt its leases, because nothing renews them once it ends.
+    // Another process of this mirror has written in the meantime. Adopt the leases of that process, because nothing else renews them after
+    // it exits.
     if (this.#guard.takeTakeover()) await this.#leases.load();
   }
 }

@@ -1,15 +1,15 @@
 import { monotonicMs, type Clock } from '@etcd-ops/core';
 
-/** Transactions in flight at a target that no other client writes to. */
+/** The maximum number of concurrent transactions while no other client writes to the target. */
 const AT_ONCE_MAX = 4;
-/** The target counts as shared for this long after a write of another client. */
+/** How long the copy stays throttled after another client has written to the target. */
 const SHARED_MS = 5_000;
 /** Maximum pause between transactions. A longer response time is mostly network latency, during which etcd is idle anyway. */
 const PAUSE_MS_MAX = 20;
 
 /**
- * Throttles a copy while other clients write to the target. etcd applies transactions one at a time, so their writes would wait behind the
- * copy. Their writes are detected as revisions that the mirror did not create.
+ * Throttles a copy while other clients write to the target. etcd applies transactions one at a time, so the writes of those clients would
+ * otherwise wait behind the copy. Such writes are detected as revisions that the mirror did not create.
  */
 export class CopyPace {
   readonly #clock: Pick<Clock, 'now'>;
@@ -17,7 +17,7 @@ export class CopyPace {
   #expected: number;
   #sharedUntilMs = -Infinity;
 
-  /** @param revision of the target at the beginning of the copy. */
+  /** @param revision The revision of the target when the copy begins. */
   constructor(revision: number, clock: Pick<Clock, 'now'>) {
     this.#expected = revision;
     this.#clock = clock;
@@ -32,7 +32,7 @@ export class CopyPace {
     this.#expected++;
   }
 
-  /** Notes the answer to a transaction. Returns the pause before the next one. */
+  /** Records the response to a transaction. Returns the pause before the next transaction. */
   answered(revision: number, tookMs: number): number {
     if (revision > this.#expected) {
       this.#expected = revision;

@@ -44,7 +44,7 @@ export async function writeDifferences(
     }
     if (batch.length > 0 && failure === undefined) await start(batch);
   } finally {
-    // Writes are awaited even after a failed read, so that none of them follows a write of the next state.
+    // Wait for the running writes even after a failed read. Otherwise one of them could arrive late, and overwrite a key of the next copy.
     await Promise.all(running);
   }
   if (failure !== undefined) throw failure.error;

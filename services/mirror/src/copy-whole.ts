@@ -12,7 +12,10 @@ import type { MirrorMetrics } from './metrics.ts';
 import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
-  /** The source state at the checkpoint. If given, changes that the user skipped up to that state stay out of the target. */
+  /**
+   * The state of the source at the mirror's checkpoint. If it is given, the copy leaves out the changes that the user skipped up to that
+   * state.
+   */
   base?: SourceState | undefined;
   target: MirrorTarget;
   copier: StateCopier;
@@ -23,8 +26,8 @@ export interface CopyWholeOptions {
 }
 
 /**
- * Resyncs a mirror's target to a state of the source by writing all differences, and updates the log and the metrics. Warns if this may
- * have applied *skips*: changes that the user told the mirror to leave out.
+ * Resyncs a mirror's target to a state of the source by writing all differences, and updates the log and the metrics. Warns if the copy may
+ * have applied changes that the user told the mirror to skip.
  * @param lacking The reason to log if the copy is needed only because the changes up to this state cannot be replayed.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
@@ -33,8 +36,8 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
-  // A restore of the source begins a new timeline, which may contain changes that were skipped on the old timeline. So the skips of both
-  // timelines count.
+  // Use the skip requests of both the old and the new timeline. A restore of the source begins a new timeline, which may contain changes
+  // that were skipped on the old timeline.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
@@ -51,7 +54,7 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   await need.judge();
 }
 
-/** Whether a skip concerns changes of a timeline that follow the base. */
+/** Returns whether a skip request covers changes on `timeline` that are newer than the state `base`. */
 function isBeyond(skip: Skip, timeline: number, base: SourceState): boolean {
   return timeline === base.timeline ? liesAhead(skip, base) : 'revision' in skip;
 }
@@ -65,7 +68,7 @@ function reasonFor({ timeline, revision }: SourceState, { target, need }: CopyWh
   return revision <= checkpoint.revision ? 'earlier-state' : undefined;
 }
 
-/** Reports how old the state of the target is. */
+/** Records the age of the target's state in the metrics. */
 export function noteReached({ checkpoint }: MirrorTarget, metrics: MirrorMetrics): void {
   if (checkpoint?.observedMs !== undefined) metrics.reached(checkpoint.observedMs);
 }

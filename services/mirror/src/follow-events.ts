@@ -11,7 +11,10 @@ export interface FollowEventsOptions extends FeedOptions {
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
 }
 
-/** Adapts a cluster's event stream, the JetStream stream in which the watcher service publishes etcd's changes, to a mirror's feed. */
+/**
+ * Returns a change feed that reads a cluster's event stream. That is the JetStream stream in which the watcher service publishes etcd's
+ * changes.
+ */
 export function eventFeed(
   bus: Bus,
   target: FollowEventsOptions['target'],
@@ -28,17 +31,18 @@ export function eventFeed(
 /**
  * Reads a cluster's event stream from a position, until the signal is aborted. Returns `behind` early if the stream does not have the next
  * revision, or continues with a diverged history. The mirror then catches up from the repository.
- * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the mirror would copy its own copies.
+ * @throws EtcdOpsError MIRROR_ONTO_SOURCE if the stream contains the mirror's own writes, which means that the target is the source.
  */
 async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'aborted'> {
   const { bus, cluster, from, mapping, target, signal, onRevisions, onTtl } = options;
   const position = { timeline: from.timeline, clusterId: BigInt(`0x${from.clusterId}`), revision: from.revision + 1 };
   const assembler = new EventAssembler(position);
   const stream = { stream: eventsStream(cluster), filter: eventsSubject(cluster), signal };
-  /** Repeated events can name a TTL that a later one replaces, so only the last one of them counts. */
+  /** The last TTL seen for each lease. Events that are read again may carry an outdated TTL, which a later event replaces. */
   const ttls = new Map<bigint, number>();
   for await (const { sequence, headers, data, pending } of followStream(bus, stream)) {
-    // A `start` event marks where a capture began. An old one rewinds the assembler, but not the mirror's position.
+    // Compute the newest revision that was read. A `start` event marks where a capture began. An old `start` event rewinds the assembler,
+    // but must not rewind the mirror's position.
     const known = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
@@ -46,8 +50,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // The stream has a gap or belongs to another cluster, so the mirror must catch up from the backups.
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
-      // Trimming the stream leaves its last message, which may be only a part of an event. If the source is idle, no later message would
-      // reveal the missing part.
+      // Trimming the stream leaves its last message, which may be only a part of an event. Handle that case here, because an idle source
+      // sends no later message that would reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
         if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';
@@ -55,7 +59,7 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
     }
     if (event?.kind === 'start') {
       if (event.timeline !== from.timeline || event.revision > known) return 'behind';
-      // The stream can end here.
+      // Report how many messages are pending, because this `start` event may be the last message of the stream.
       await onRevisions([], pending);
       continue;
     }

@@ -10,13 +10,13 @@ const PROGRESS_MS = 20;
  * also run while etcd is stalled.
  */
 const EARLY_ANSWERS = 15;
-/** Maximum number of suspect revisions to remember. One is enough to detect another writer. */
+/** The maximum number of remembered revisions that another client may have written. One such revision is enough to detect that client. */
 const UNCLAIMED_MAX = 10_000;
 
 export interface ForeignWrite {
   key: Buffer;
   revision: number;
-  /** A deletion may also come from etcd itself, when the key's lease expires. */
+  /** Whether the write is a deletion. A deletion may also come from etcd itself, when the key's lease expires. */
   isDeletion: boolean;
 }
 
@@ -32,23 +32,26 @@ export class ForeignWrites implements Disposable {
   readonly #since: number;
   readonly #head: number;
   readonly #stop = new AbortController();
-  /** Own transactions whose events may still arrive. */
+  /** The revisions of this mirror's transactions whose watch events may still arrive. */
   readonly #own = new Set<number>();
-  /** Keys of repeated transactions, by the revision of the last attempt: an earlier attempt may have succeeded, too. */
+  /** The keys of each retried transaction, by the revision of its last attempt. An earlier attempt may have written the same keys, too. */
   readonly #repeated = new Map<number, ReadonlySet<string>>();
   /** Holds one key for each revision that is not known to be this mirror's. A put is preferred to a deletion. */
   readonly #unclaimed = new Map<number, ForeignWrite>();
   /** The first revision whose events have not all arrived. */
   #next: number;
-  /** Newest revision of an event. */
+  /** The revision of the newest event received. */
   #seen = 0;
   /** The revision up to which etcd has confirmed that it sent all events. */
   #reached = 0;
   #watch: Watch | undefined;
-  /** Ends the wait of `reach` early. */
+  /** A callback that ends the wait in the method `reach` early. */
   #onMoved: (() => void) | undefined;
 
-  /** @param options `since`: revision of the last own transaction; `head`: the target's revision when that was read. */
+  /**
+   * @param options `since` is the revision of the mirror's last transaction. `head` is the target's revision at the time when `since` was
+   * read.
+   */
   constructor(keys: EtcdKeys, options: { mapping: KeyMapping; since: number; head: number; clock: Clock }) {
     this.#client = keys;
     this.#mapping = options.mapping;
@@ -75,7 +78,7 @@ export class ForeignWrites implements Disposable {
     for (const [found, { key }] of this.#unclaimed) if (this.#isRepeated(found, key)) this.#unclaimed.delete(found);
   }
 
-  /** Returns what other clients wrote since the last call. MUST be called while no own transaction is in flight. */
+  /** Returns what other clients wrote since the last call. MUST be called while no transaction of this mirror is in flight. */
   take(): ForeignWrite[] {
     const found = [...this.#unclaimed.values()];
     this.#unclaimed.clear();
@@ -116,8 +119,8 @@ export class ForeignWrites implements Disposable {
   }
 
   /**
-   * Finds foreign puts by their modRevision, because the events since the mirror's last transaction are compacted. Only a comparison with
-   * the source finds foreign deletions.
+   * Finds the puts of other clients by the modRevision of each key. This is used when the events since the mirror's last transaction have
+   * been compacted. It cannot find deletions by other clients, which only a comparison with the source reveals.
    */
   async #scanForForeignPuts(): Promise<void> {
     for await (const page of this.#client.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
@@ -141,9 +144,10 @@ export class ForeignWrites implements Disposable {
           this.#seen = revision;
           this.#noteEvent(revision, isDeletion, () => Buffer.from(scanKeyValue(value.view()).key));
         },
-        // The header's revision is that of the store, which can be ahead of the events.
+        // Use the revision of the last event. The response header has etcd's current revision, which can be ahead of the events.
         batch: () => this.#passed(this.#seen),
-        // Before etcd 3.4.25 and 3.5.8, a progress notification may overtake events, so it proves nothing about the mirror's transactions.
+        // Before etcd 3.4.25 and 3.5.8, a progress notification may overtake events. So it does not prove that the events of the mirror's
+        // transactions have arrived.
         progress: (headerRevision) => {
           if (answersToIgnore-- > 0) return;
           this.#reached = Math.max(this.#reached, headerRevision);
@@ -157,7 +161,7 @@ export class ForeignWrites implements Disposable {
     if (revision < this.#next || this.#own.has(revision)) return;
     const known = this.#unclaimed.get(revision);
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;
-    // Deletions may fill only half of the map, so that expired leases cannot hide another client's put.
+    // Deletions may fill only half of the map. Otherwise the deletions from expired leases could leave no space for another client's put.
     if (this.#unclaimed.size >= (isDeletion ? UNCLAIMED_MAX / 2 : UNCLAIMED_MAX)) return;
     const key = keyOf();
     if (!this.#mapping.contains(key) || this.#isRepeated(revision, key)) return;

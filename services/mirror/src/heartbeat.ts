@@ -3,7 +3,7 @@ import { describeError, monotonicMs, repeatEvery, responseTimeout, type Clock } 
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/etcd-client/mirror-records';
 
-/** A killed mirror counts as running for at most this long. */
+/** The TTL of the heartbeat key. A mirror that was killed is shown as running for at most this long. */
 const TTL_SECONDS = 10;
 const BEAT_MS = 2_000;
 /**
@@ -17,18 +17,23 @@ const FAILURE_LENGTH_MAX = 500;
 const REVOKE_MS_MAX = 2_000;
 
 export interface HeartbeatOptions {
-  /** This is the mirror's name. */
+  /** The name of the mirror. */
   name: string;
-  /** This client reaches the target cluster. */
+  /** The client of the target cluster. */
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
   /** Time between two checks of the backups. */
   pollMs: number;
-  /** Returns whether a copy is running. A copy is not stalled, although it can read for minutes before it writes. */
+  /**
+   * Returns whether a copy is running. The mirror is not reported as stalled during a copy, which can read for minutes before it writes.
+   */
   isCopying: () => boolean;
   clock: Clock;
 }
 
-/** Keeps a leased key at the target that shows that this mirror is running, and marks it while the mirror makes no progress. */
+/**
+ * Keeps a heartbeat key with a lease at the target, which shows that this mirror is running. The key also shows when the mirror makes no
+ * progress.
+ */
 export class Heartbeat implements AsyncDisposable {
   readonly #options: HeartbeatOptions;
   readonly #key: Buffer;
@@ -45,7 +50,7 @@ export class Heartbeat implements AsyncDisposable {
     this.#progressMs = monotonicMs(options.clock);
   }
 
-  /** MUST be called only once the mirror may write to its target. Further calls have no effect. */
+  /** Starts the heartbeat. It MUST NOT be called before the mirror is allowed to write to its target. Further calls have no effect. */
   async start(): Promise<void> {
     if (this.#beating !== undefined) return;
     this.progress();
@@ -56,7 +61,7 @@ export class Heartbeat implements AsyncDisposable {
     await first;
   }
 
-  /** Records that the mirror has written changes, or has seen that none are due. */
+  /** Records that the mirror has written changes, or has found that there are no changes to write. */
   progress(): void {
     this.#progressMs = monotonicMs(this.#options.clock);
     this.#failure = undefined;
@@ -87,7 +92,7 @@ export class Heartbeat implements AsyncDisposable {
       const { outcome } = await keys.write([], [{ key: this.#key, value: Buffer.from(sign), lease: this.#lease }]);
       if (outcome === 'done') this.#written = sign;
     } catch {
-      // The mirror itself reports a target that fails. The next beat tries again.
+      // Ignore the error, because the mirror's main loop reports failures of the target. The next heartbeat tries again.
     }
   }
 

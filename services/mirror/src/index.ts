@@ -19,8 +19,8 @@
 // - Unless the checkpoint says `copying` or `part`, the range equals the source at the checkpoint's revision, except for skipped changes.
 // - No other key is written. range-guard.ts checks for writes by other clients before each transaction.
 //
-// To limit the load on the clusters, a copy reads only half of the time. While other clients write to the target, it also writes only half
-// of the time. The daily comparison reads a tenth of the time.
+// To limit the load on the clusters, a copy pauses between reads, so that it reads for only half of the time. While other clients write to
+// the target, the copy pauses between writes in the same way. The daily comparison reads for only a tenth of the time.
 export { ComparedCluster } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
 export { Heartbeat } from './heartbeat.ts';

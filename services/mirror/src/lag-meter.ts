@@ -3,12 +3,13 @@ import { monotonicMs, type Clock } from '@etcd-ops/core';
 export interface MirrorLag {
   /** The age of the newest change written to the target. It is 0 if the target has all changes, and undefined if unknown. */
   lagMs: number | undefined;
-  /** Undefined while the mirror does not follow the event stream. */
+  /** The lag in revisions. It is undefined while the mirror does not follow the event stream. */
   revisions: number | undefined;
 }
 
 /**
- * How long a reported lag stays valid. `caughtUp` and `behind` are called about once a second, so after this time there may be new changes.
+ * How long a reported lag stays valid. `caughtUp` and `behind` are normally called about once a second. If neither is called for this long,
+ * the source may have changes that the mirror has not seen.
  */
 const FRESH_MS = 5_000;
 
@@ -24,7 +25,7 @@ export class LagMeter {
     this.#clock = clock;
   }
 
-  /** Records that the target has the source's state of this time. */
+  /** Records that the target has the state that the source had at `timeMs`. */
   reached(timeMs: number): void {
     this.#reachedMs = timeMs;
     this.#isCaughtUp = false;

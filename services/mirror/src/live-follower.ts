@@ -7,16 +7,16 @@ const IDLE_MS = 1_000;
 const FULL_PAUSE_MS = 10;
 
 export interface FeedOptions {
-  /** The reader's position: everything up to `revision` is known. */
+  /** The position from which to read. The mirror already has all changes up to `revision`. */
   from: { timeline: number; clusterId: string; revision: number };
   signal: AbortSignal;
-  /** Receives complete revisions in order, and blocks while its queue is full. `pending` is 0 if no newer revision is known. */
+  /** Receives complete revisions in order, and blocks while the mirror's queue is full. `pending` is 0 if no newer revision is known. */
   onRevisions: (revisions: SourceRevision[], pending: number) => Promise<void> | void;
-  /** A TTL of 0: the lease has ended. */
+  /** Receives the TTL of a lease of the source. A TTL of 0 means that the lease has ended. */
   onTtl: (lease: bigint, ttlSeconds: number) => void;
 }
 
-/** The changes of the source as they happen. */
+/** A feed that delivers the changes of the source as they happen. */
 export interface ChangeFeed {
   readonly connected: boolean;
   /**
@@ -76,7 +76,7 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
     while (!signal.aborted) {
       if (await mustEnd()) return 'changed';
       const { arrival } = writer;
-      // The flags are copied first, because more revisions, including the last one, can arrive during the step.
+      // Copy the flags before the write, because more revisions can arrive during the write, including the last revision of the feed.
       const wasBehind = isBehind;
       const hasAll = reached >= last || (isAtEnd && until === 'latest');
       const outcome = await writer.step({ isLast: wasBehind || hasAll });

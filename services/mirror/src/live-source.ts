@@ -29,7 +29,10 @@ export interface LiveSourceOptions {
   clock: Clock;
 }
 
-/** The running source itself, for a mirror without backups and without an event stream. It is only read. */
+/**
+ * Reads states and changes directly from the running source cluster, for a mirror that has neither backups nor an event stream. It never
+ * writes to the source.
+ */
 export class LiveSource implements ChangeFeed {
   readonly #client: EtcdKeys;
   readonly #options: LiveSourceOptions;
@@ -44,7 +47,7 @@ export class LiveSource implements ChangeFeed {
     return this.#connected;
   }
 
-  /** TTL that a lease was granted with; undefined when it does not exist (any more). */
+  /** Returns the TTL with which a lease was granted, or undefined if the lease does not exist. */
   async leaseTtlSeconds(lease: bigint): Promise<number | undefined> {
     return (await this.#client.grantedTtl(lease)) || undefined;
   }
@@ -53,7 +56,7 @@ export class LiveSource implements ChangeFeed {
   async newest(known: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
     const { clusterId, revision } = await this.#head();
-    // Without `mayBeOther`, a different cluster keeps the known timeline, so that the copy rejects it.
+    // Without `mayBeOther`, a changed cluster id does not begin a new timeline. The copy then rejects the state as that of another cluster.
     const isRestored =
       known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
     return {
@@ -97,14 +100,14 @@ export class LiveSource implements ChangeFeed {
       fragment = typeof end === 'object' && isTooLargeToSend(end);
       if (end === 'late') return 'behind';
       if (end === 'other') {
-        // A member can be behind the others for a moment.
+        // Check again before giving up, because the member that served the watch may only have been briefly behind the other members.
         const found = await this.#head();
         if (found.clusterId !== from.clusterId || found.revision < position.revision) return 'behind';
       } else if (end.kind === 'canceled' && end.compactRevision !== undefined) return 'behind';
       else if (end.kind === 'error') {
         if (isEtcdOpsError(end.error, 'ETCD_AUTH')) throw end.error;
-        // A watch uses the endpoint of the last call, and only a failed call changes to the next one. Its error also ends this feed: the
-        // mirror logs it and begins again.
+        // Make an ordinary call, because the client switches to the next endpoint only after a failed call, and the next watch uses that
+        // endpoint. If the call throws, this feed ends, and the mirror logs the error and starts again.
         await this.#head();
       }
       await this.#options.clock.sleep(RETRY_MS, signal).catch(() => undefined);
@@ -113,9 +116,9 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Runs one watch and advances the position. Returns `other` if the history of the source has diverged, and `late` if an event arrives
-   * that the position has already passed. With `fragment`, the watch ends as soon as the position has advanced, because the next large
-   * deletion would keep etcd busy for minutes.
+   * Runs one watch and advances the position. Returns `other` if the history of the source has diverged, and `late` if an event arrives for
+   * a revision that the position has already passed. `fragment` is set after a revision was too large for one response. Such a watch ends
+   * as soon as the position has advanced, because fragmenting another large deletion would keep etcd busy for minutes.
    */
   async #watch(
     position: FeedOptions['from'],
@@ -131,10 +134,10 @@ export class LiveSource implements ChangeFeed {
       cancelled = why;
       watch.cancel();
     };
-    /** The last revision continues in the next response. */
+    /** True while the events of the last revision continue in the next response. */
     let isSplit = false;
     let backpressure = Promise.resolve();
-    /** `head`: the newest revision of the source that may have changed the range. */
+    /** Passes revisions on to the mirror. `head` is the newest revision of the source that may have changed the range. */
     const deliver = (gathered: SourceRevision[], head: number): void => {
       position.revision = gathered.at(-1)?.revision ?? position.revision;
       watch.pause();
@@ -144,8 +147,9 @@ export class LiveSource implements ChangeFeed {
       if (fragment && position.revision > start) watch.cancel();
     };
     const watch: Watch = this.#client.watch({
-      // The watch starts at the revision that the target already has, which the writer skips. Before etcd 3.4.36 and 3.5.18, a watch from
-      // exactly the compacted revision misses its deletions, whereas a watch from the revision before it fails visibly.
+      // Start the watch at the revision that the target already has. `RevisionWriter` skips that revision. Before etcd 3.4.36 and 3.5.18, a
+      // watch from exactly the compact revision silently misses the deletions of that revision. A watch from the revision before it fails
+      // with an error instead.
       startRevision: Math.max(1, start),
       partBytes: WATCH_PART_BYTES,
       fragment,
@@ -164,7 +168,8 @@ export class LiveSource implements ChangeFeed {
           isSplit = !isWhole;
           if (isWhole) deliver(revisions.take(), head);
         },
-        // The position also moves while only other keys change, because the source compacts old revisions.
+        // Advance the position even while only keys outside the range change. Otherwise the source would eventually compact the revision of
+        // the position.
         progress: (head) => {
           if (isSplit) return;
           const passed = quiet.answer(head, clock.now());

@@ -9,7 +9,7 @@ export type MirrorState = (typeof STATES)[number];
 export interface MirrorMetrics {
   state(state: MirrorState): void;
   written(transaction: PlannedTransaction, now: number): void;
-  /** The target has what the source had at this time. */
+  /** Records that the target has the state that the source had at `timeMs`. */
   reached(timeMs: number): void;
   /** Records that the target has all changes of the source. It is called repeatedly while that is true. */
   caughtUp(): void;
@@ -17,9 +17,9 @@ export interface MirrorMetrics {
   behind(revisions: number): void;
   /** Counts transactions of other clients in the mirrored range. */
   foreign(count: number): void;
-  /** Result of the last scheduled comparison. */
+  /** Records the result of the last scheduled comparison. */
   compared(result: { atMs: number; differences: number }): void;
-  /** `state` is undefined until the mirror has begun. */
+  /** Returns the current lag and state. `state` is undefined until the mirror has started. */
   lag(): MirrorLag & { state: MirrorState | undefined };
 }
 

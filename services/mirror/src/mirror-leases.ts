@@ -15,7 +15,7 @@ const UNUSED_MS_MAX = 10 * 60_000;
 const RENEWALS_IN_PARALLEL = 16;
 const TICK_MS = 500;
 const RETRY_DEADLINE_MS = 60_000;
-/** Keys that get another lease in one transaction. */
+/** The maximum number of keys that one transaction moves to another lease. */
 const MOVED_KEYS_MAX = 20;
 
 interface MirroredLease extends LeaseRecord {
@@ -31,20 +31,24 @@ export interface MirrorLeasesOptions {
   clock: Clock;
   signal: AbortSignal;
   onError: (error: unknown) => void;
-  /** Called for a lease of the source whose counterpart was renewed. */
+  /** Called with the id of a lease of the source, after the corresponding lease at the target was renewed. */
   onRenewed?: (source: bigint) => void;
 }
 
 /**
- * The leases of mirrored keys. Each gets a lease of its own at the target, with the same TTL, which the mirror renews. A record at the
- * target for each of them lets the next process continue. Throughout, `source` is a lease id at the source, and `id` is its counterpart at
- * the target. If the TTL changes, the keys *move* from the old counterpart (`before`) to a new one.
+ * Manages the leases of mirrored keys. For each lease of the source, the mirror grants and renews a *counterpart*: a lease with the same
+ * TTL at the target. It also stores a record of each pair at the target, so that the next mirror process can continue. In this class,
+ * `source` is a lease id at the source, and `id` is the id of its counterpart. If the TTL changes, the keys *move* from the old counterpart
+ * (`before`) to a new one.
  */
 export class MirrorLeases {
   readonly #client: EtcdKeys;
   readonly #options: MirrorLeasesOptions;
   readonly #bySource = new Map<bigint, MirroredLease>();
-  /** The grants in progress, by lease of the source. Concurrent transactions must get the same lease at the target. */
+  /**
+   * The grant requests in progress, by lease id of the source. Concurrent transactions share one request, so that they get the same lease
+   * at the target.
+   */
   readonly #granting = new Map<bigint, Promise<bigint>>();
   /** The new TTLs of lease IDs that the source has granted again. Clients may choose an ID, and reuse it after its lease has ended. */
   readonly #regranted = new Map<bigint, number>();
@@ -62,7 +66,7 @@ export class MirrorLeases {
     this.#options = options;
   }
 
-  /** Reads the records of another process and renews their leases at once. */
+  /** Loads the lease records that another mirror process has stored at the target, and renews those leases at once. */
   async load(): Promise<void> {
     const { name, clock, signal, onError } = this.#options;
     const retries = { signal, clock, onRetry: ({ error }: RetryFailure) => onError(error) };
@@ -94,7 +98,7 @@ export class MirrorLeases {
     return this.hasLost;
   }
 
-  /** Whether keys were lost with their lease since the last call. */
+  /** Returns whether a lease has expired, and its keys were deleted, since the last call. */
   takeLost(): boolean {
     const hasLost = this.#lost > 0;
     this.#lost = 0;
@@ -102,8 +106,8 @@ export class MirrorLeases {
   }
 
   /**
-   * Deletes the records of expired leases. It MUST be called only after the checkpoint demands a resync. Until then, only these records
-   * show the next process why keys are missing.
+   * Deletes the records of expired leases. It MUST be called only after `mustCompare` is set in the checkpoint. Until then, these records
+   * are the only sign for the next mirror process that keys are missing.
    */
   async forgetExpired(): Promise<void> {
     const { signal, clock } = this.#options;
@@ -121,7 +125,7 @@ export class MirrorLeases {
     return changes.map(({ key, value, lease }) => ({ key, value, lease: ids.get(lease)! }));
   }
 
-  /** Returns the lease at the target for one of the source, and grants it at its first use. */
+  /** Returns the target's lease id for a lease of the source. The lease at the target is granted on first use. */
   async idFor(source: bigint, ttlOf: (source: bigint) => Promise<number>): Promise<bigint> {
     if (source === 0n || this.#options.mode === 'none') return 0n;
     const known = this.#bySource.get(source);
@@ -147,7 +151,7 @@ export class MirrorLeases {
     return this.#bySource.keys();
   }
 
-  /** Number of leases that this process has granted: the record of each is a revision of the target. */
+  /** The number of leases that this process has granted. Storing the record of each lease adds one revision at the target. */
   get grants(): number {
     return this.#grants;
   }
@@ -163,10 +167,11 @@ export class MirrorLeases {
    */
   async moveRegranted(target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';
-    // The loop uses a copy, so it excludes leases that are granted again in the meantime. Their keys have not moved yet.
+    // Iterate over a copy, so that leases which the source grants again during the loop are left for the next call. Their keys have not
+    // moved yet.
     for (const [source, ttlSeconds] of [...this.#regranted]) {
       await this.#replace(source, ttlSeconds);
-      // Meanwhile, the source may have granted it once more.
+      // Keep the entry if the source has granted the lease with yet another TTL in the meantime.
       if (this.#regranted.get(source) === ttlSeconds) this.#regranted.delete(source);
     }
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';
@@ -248,7 +253,8 @@ export class MirrorLeases {
 
   async #renewDue(): Promise<void> {
     const now = monotonicMs(this.#options.clock);
-    // A suspension stops the monotonic clock, but not the leases at the target. Only a leap of the wall clock shows it.
+    // Detect a suspended machine by a jump of the wall clock. The monotonic clock stops during a suspension, but the leases at the target
+    // continue to expire.
     const wallAheadMs = this.#options.clock.now() - now;
     if (wallAheadMs - this.#wallAheadMs > TICK_MS) for (const lease of this.#bySource.values()) lease.renewMs = 0;
     this.#wallAheadMs = wallAheadMs;
@@ -263,7 +269,7 @@ export class MirrorLeases {
     const ttlSeconds = await this.#client.renewLease(lease.id);
     const { before } = lease;
     if (before !== undefined && (await this.#client.renewLease(before.id)) === 0 && lease.before !== undefined) {
-      // The old lease has expired, and deleted the keys that were not moved yet.
+      // The old lease has expired, so etcd has deleted the keys that were not moved yet.
       this.#lost++;
       await this.#endMove(lease);
     }

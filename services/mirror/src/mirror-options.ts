@@ -14,21 +14,21 @@ export interface MirrorOptions {
   /** Name of the source, as in its repository and on NATS. */
   cluster: string;
   mapping: KeyMapping;
-  /** This client reaches the target cluster. */
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   /** The backups of the source. Without them, states are read from the running source. */
   repository: RepositorySource | undefined;
   /** The running source, for a mirror that reads neither backups nor the event stream. */
   live?: LiveSource | undefined;
   /**
-   * Returns the NATS that has the event stream of the source; undefined while there is none. Without this function, all changes come from
-   * the repository.
+   * Returns the NATS connection that provides the event stream of the source, or undefined while there is none. Without this function, all
+   * changes come from the repository.
    */
   events?: (() => Promise<Bus | undefined>) | undefined;
   /** `keep` gives leased keys a lease with the same TTL at the target. `none` writes them without a lease. */
   leases: 'keep' | 'none';
   leaseUnknownTtlSeconds: number;
-  /** What to do about keys of the range that other clients wrote. */
+  /** What to do when other clients write to keys in the mirrored range of the target. */
   foreignWrites: 'refuse' | 'overwrite' | 'report';
   /** Allows overwriting a target range that already contains data. */
   replace: boolean;
@@ -36,9 +36,9 @@ export interface MirrorOptions {
   isOtherCluster: boolean;
   /** How far the target is deliberately kept behind the source. */
   delayMs: number;
-  /** How often to look for new backups where there is no event stream. */
+  /** How often to check for new backups while there is no event stream. */
   pollMs: number;
-  /** The caller disposes of it. */
+  /** The heartbeat that shows at the target that the mirror is running. The caller disposes of it. */
   heartbeat?: Heartbeat | undefined;
   clock: Clock;
   logger: Logger;

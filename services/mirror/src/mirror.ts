@@ -33,9 +33,10 @@ const ORDERS_POLL_MS = 1_000;
 const RETRY_MS = 1_000;
 
 /**
- * Keeps a range of one etcd equal to a range of another: from its backups, and from its event stream where there is one. Two records at the
- * target drive it. The *checkpoint* has the last source revision applied; `copying` marks an unfinished resync, and `part` a half-written
- * revision. The *orders* are the user's commands: pause, skip, repair, and promote, which ends the mirroring for a failover.
+ * Keeps a key range of the target etcd equal to a key range of the source etcd. It reads the source's backups, and the source's event
+ * stream if there is one. Two records at the target control the mirror. The *checkpoint* has the last source revision that was applied. In
+ * it, `copying` marks an unfinished resync, and `part` marks a half-written revision. The *orders* are the user's commands: pause, skip,
+ * repair and promote. A promotion ends the mirroring for a failover.
  */
 export class Mirror implements Disposable {
   readonly #options: MirrorOptions;
@@ -45,7 +46,7 @@ export class Mirror implements Disposable {
   readonly #resync: ComparisonNeed;
   readonly #ttls: SourceTtls;
   readonly #survey: SourceSurvey;
-  /** It exists only if the mirror has a repository. */
+  /** Applies changes from the backups. It is undefined if the mirror has no repository. */
   readonly #backups: RepositoryFollower | undefined;
   readonly #states: Pick<RepositoryFollower, 'catchUp' | 'compareAgain'>;
   /** The target's revision when the checkpoint was read. */
@@ -108,9 +109,9 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Brings the target to an earlier or later state of the repository. Returns false if the target already has that state. If the newest
-   * state is wanted and a promotion was requested, it carries out the promotion instead.
-   * @throws EtcdOpsError USAGE when the mirror is paused and the newest state is wanted.
+   * Brings the target to an earlier or later state from the repository. Returns false if the target already has that state. If `restoreTo`
+   * is the newest state and the user has requested a promotion, it carries out the promotion instead.
+   * @throws EtcdOpsError USAGE if the mirror is paused and `restoreTo` is the newest state.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
@@ -127,7 +128,8 @@ export class Mirror implements Disposable {
     await this.#backups!.moveTo(point);
     await this.#resync.judge(this.#target.checkpointRevision);
     this.#resync.noteLostLeases();
-    // Keys were lost or changed by other clients in the meantime. They are resynced now, because the next run checks only later changes.
+    // Resync if keys were lost with their lease, or changed by other clients, in the meantime. This cannot be left to the next run, which
+    // checks only later changes.
     if (this.#resync.isDue) await this.#backups!.moveTo(point);
     return true;
   }
@@ -142,7 +144,7 @@ export class Mirror implements Disposable {
     }
   }
 
-  /** Follows the source until the signal is aborted, or until it is promoted. */
+  /** Follows the source until the signal is aborted, or until the target is promoted. */
   async run(): Promise<'promoted' | 'stopped'> {
     const { signal, logger, clock, heartbeat } = this.#options;
     await this.#begin();
@@ -180,12 +182,13 @@ export class Mirror implements Disposable {
   async #step(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
-    // Another mirror can have begun under the same name at the same time.
+    // Check the checkpoint's owner, because another mirror may have started under the same name at the same time.
     if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
     if (orders.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
-    // Once the requested promotion point is reached, clients may already be writing to the target.
+    // Skip the check for writes by other clients once the revision of the promotion is reached, because clients may then already be writing
+    // to the target.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
@@ -195,7 +198,7 @@ export class Mirror implements Disposable {
     }
     this.#resync.noteLostLeases();
     if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
-    // A half-written revision has to be taken back, and only a backup has the state before it.
+    // Undo a half-written revision with a resync, because only a backup has the state before that revision.
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
     const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
@@ -208,18 +211,19 @@ export class Mirror implements Disposable {
       if (end === 'changed') return 'again';
     }
     const hasMoved = await this.#states.catchUp();
-    // Without a delay, the lack of a newer backup does not prove that the source is unchanged.
+    // Finding no newer backup is progress only for a delayed mirror. For other mirrors, the source may have changes that are not backed up
+    // yet.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
     if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
-    // Without an event stream, the newest backup is the end.
+    // Without an event stream, the newest backup is the latest available state, so the promotion can happen now.
     else if (position !== undefined && orders.promoteAt === 'latest') return await this.#promote();
     return origin === undefined ? 'wait' : 'again';
   }
 
   /**
-   * Limits each request to skip deletions to the source's current revision, because watch events carry no time. Returns whether any request
-   * was changed.
+   * Adds the source's current revision as an upper limit to each request to skip deletions. A time cannot be the limit here, because watch
+   * events carry no time. Returns whether any request was changed.
    */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
@@ -232,7 +236,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Resyncs the range. Sets `mustCompare` in the checkpoint first, so that a restart during the slow opening of a backup does not lose it.
+   * Resyncs the range. It first sets `mustCompare` in the checkpoint, because opening a backup is slow. If the mirror restarts in the
+   * meantime, the resync then still happens.
    */
   async #compareAgain(position: Checkpoint): Promise<'wait' | 'again'> {
     const { version: _, writer: __, ...rest } = position;
@@ -267,7 +272,7 @@ export class Mirror implements Disposable {
     const mustRepeat = part !== undefined && this.#options.live !== undefined;
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
-    // Without leases at the target, its keys are as the mode `none` writes them.
+    // A changed lease mode needs a resync, except after a change to `none` while the target has no mirrored leases.
     if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#resync.isDue = true;
     const { isDue } = this.#resync;
     if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;
@@ -275,7 +280,7 @@ export class Mirror implements Disposable {
     await this.#target.advance([], isDue ? { ...next, mustCompare: true } : next);
   }
 
-  /** Whether the last run wrote keys with leases and this one does not, or the reverse. */
+  /** Whether the previous run of the mirror wrote keys with leases and this run does not, or the reverse. */
   get #hasOtherLeaseMode(): boolean {
     const { leases } = this.#options;
     return (this.#target.checkpoint?.leases ?? leases) !== leases;
@@ -308,8 +313,8 @@ export class Mirror implements Disposable {
 
   async #promote(): Promise<'promoted' | 'again'> {
     const { clock, logger, metrics } = this.#options;
-    // Renews every lease, so that their clients get the whole TTL after the promotion. The keys of an expired lease are written again
-    // first.
+    // Renew every lease, so that clients have the whole TTL to reconnect after the promotion. If a lease has expired, its keys are written
+    // again before the promotion.
     if (await this.#leases.checkLost()) return 'again';
     if ((await this.#leases.moveRegranted(this.#target)) === 'changed') throw new OrdersChanged();
     if ((await this.#target.order({ ...this.#target.orders, promotedMs: clock.now() })) === 'changed') {

@@ -4,7 +4,10 @@ import type { SourceChange, SourceRevision } from './source-revision.ts';
 export interface Position {
   /** Everything up to this revision is at the target. */
   revision: number;
-  /** If the next revision was split, its changes with a sub-revision (`sub`) below this are at the target, too. Otherwise 0. */
+  /**
+   * If the next revision was split over several transactions, the target also has its changes with a sub-revision (`sub`) below this
+   * number. Otherwise it is 0.
+   */
   part: number;
 }
 
@@ -14,9 +17,12 @@ export interface TransactionLimits {
   bytes: number;
 }
 
-/** etcd's default `--max-txn-ops` is 128, and the checkpoint takes one. Its default `--max-request-bytes` is 1.5 MiB. */
+/**
+ * The default limits. etcd's default `--max-txn-ops` is 128, and the checkpoint needs one operation. etcd's default `--max-request-bytes`
+ * is 1.5 MiB.
+ */
 export const LIMITS_DEFAULT: TransactionLimits = { changes: 127, bytes: 1024 * 1024 };
-/** Bytes of a change beside its key and value. */
+/** The bytes that a change needs in a request in addition to its key and value. */
 const CHANGE_OVERHEAD_BYTES = 32;
 
 export interface PlannedTransaction {
@@ -24,7 +30,7 @@ export interface PlannedTransaction {
   /** The target has this position after the transaction. */
   position: Position;
   observedMs: number;
-  /** Number of revisions at the beginning of the queue that are then done. */
+  /** The number of revisions at the front of the queue that this transaction completes. */
   taken: number;
 }
 
@@ -50,7 +56,8 @@ export function planTransaction(
       taken++;
       continue;
     }
-    // One change beyond the limit shows that a revision does not fit. Reading all of them for each part would take quadratic time.
+    // Read only one change more than the limit, which is enough to show that the revision does not fit. Reading all its changes for each
+    // part would take quadratic time.
     const { part } = position;
     const start = firstIndex(next.changes.length, (index) => next.changes[index]!.sub >= part);
     const remaining = next.changes.slice(start, start + limits.changes + 1);
@@ -71,7 +78,7 @@ export function planTransaction(
   return position === from ? undefined : { changes, position, observedMs, taken };
 }
 
-/** The beginning of a revision that does not fit into one transaction. */
+/** Plans the first part of a revision that does not fit into one transaction. */
 function firstPart(
   remaining: readonly SourceChange[],
   { revision, observedMs }: SourceRevision,

@@ -1,8 +1,11 @@
 import type { SourceRevision } from './source-revision.ts';
 
-/** Interval of the requests for progress. */
+/** How often a progress notification is requested from the watch. */
 export const PROGRESS_MS = 1_000;
-/** How many progress notifications must arrive without an event before the first of them may move the checkpoint. */
+/**
+ * How many progress notifications must arrive without an event in between before the checkpoint may advance to the revision of the first
+ * notification.
+ */
 const CONFIRMING_ANSWERS = 5;
 
 /**
@@ -10,7 +13,7 @@ const CONFIRMING_ANSWERS = 5;
  * checkpoint. Before etcd 3.4.25 and 3.5.8 a notification can overtake events, so a single one proves nothing.
  */
 export class QuietRange {
-  /** Holds the answers that have arrived since the last event. */
+  /** The progress notifications that have arrived since the last event. */
   #answers: SourceRevision[] = [];
   #confirmed = 0;
 
@@ -19,7 +22,7 @@ export class QuietRange {
     return this.#answers.length > 1;
   }
 
-  /** Notes an event. Returns false when it contradicts a revision that was confirmed. */
+  /** Records an event. Returns false if the range was already reported as unchanged up to the event's revision. */
   event(revision: number): boolean {
     if (this.#answers.length > 0) this.#answers = [];
     return revision > this.#confirmed;
@@ -27,7 +30,7 @@ export class QuietRange {
 
   /** Records a progress notification. Returns an empty revision once the range is known to be unchanged up to that revision. */
   answer(head: number, nowMs: number): SourceRevision | undefined {
-    // Answers that queued up behind a paused watch arrive together, and count as one.
+    // Treat notifications that arrive together as one, because they have only queued up while the watch was paused.
     if (Math.abs(nowMs - (this.#answers.at(-1)?.observedMs ?? -Infinity)) < PROGRESS_MS / 2) return undefined;
     this.#answers.push({ revision: head, changes: [], observedMs: nowMs });
     if (this.#answers.length < CONFIRMING_ANSWERS) return undefined;

@@ -9,7 +9,10 @@ import { OrdersChanged } from './state-copier.ts';
 
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;
-/** The longer wait at the start and before a copy: the watch may have to be opened again, or the names of all keys be read. */
+/**
+ * The longer wait that applies at the start and before a copy. At those times, the watch may have to be reopened, or the names of all keys
+ * may have to be read.
+ */
 const PAST_WAIT_MS = 60_000;
 
 export interface RangeGuardOptions {
@@ -34,7 +37,7 @@ export class RangeGuard implements Disposable {
   readonly #target: MirrorTarget;
   #foreign: ForeignWrites | undefined;
   #isTakenOver = false;
-  /** Whether `--replace` is in effect. It covers what other clients wrote before the copy begins. */
+  /** Whether `--replace` is in effect. It allows overwriting what other clients wrote before the copy begins. */
   #isReplacing = false;
 
   constructor(target: MirrorTarget, options: RangeGuardOptions) {
@@ -51,7 +54,7 @@ export class RangeGuard implements Disposable {
     this.#foreign?.claim(revision, repeated);
   }
 
-  /** Looks for writes since the checkpoint was written. `head`: the target's revision when it was read. */
+  /** Starts to watch for writes since the checkpoint was written. `head` is the target's revision when the checkpoint was read. */
   watch(head = this.#target.checkpointRevision): void {
     const { keys, mapping, clock } = this.#options;
     this.#foreign?.[Symbol.dispose]();
@@ -61,9 +64,9 @@ export class RangeGuard implements Disposable {
   }
 
   /**
-   * Starts the watch, and checks for writes by other clients while no mirror ran, before a resync can overwrite them unnoticed. `replace`
-   * skips the check, because the user wants them overwritten.
-   * @throws as `judge`.
+   * Starts the watch, and checks whether other clients wrote while the mirror was not running. A resync would otherwise overwrite those
+   * writes unnoticed. `replace` skips the check, because the user wants them overwritten.
+   * @throws The same errors as the method `judge`.
    */
   async begin(head: number, { replace }: { replace: boolean }): Promise<'equal' | 'changed'> {
     const { checkpoint } = this.#target;
@@ -96,32 +99,34 @@ export class RangeGuard implements Disposable {
     throw rangeChanged(checkpoint.changedKey);
   }
 
-  /** Returns and clears the flag that another run of this mirror wrote before the last `reload`. */
+  /** Returns whether the last `reload` found a checkpoint from another process of this mirror, and resets that flag. */
   takeTakeover(): boolean {
     const isTakenOver = this.#isTakenOver;
     this.#isTakenOver = false;
     return isTakenOver;
   }
 
-  /** Checks for foreign writes up to the mirror's last transaction, so that a lagging watch cannot hide them. */
+  /** Checks for writes by other clients up to the mirror's last transaction, so that a lagging watch cannot hide them. */
   async judge({ isDue = false } = {}): Promise<'equal' | 'changed'> {
     return await this.judgeUpTo(this.#target.othersRevision, { isDue });
   }
 
   /**
-   * Waits until etcd has reported everything up to a revision. Returns `changed` when the range has to be compared. MUST be called while no
-   * transaction is in flight.
-   * @param options `isDue`: a comparison is due already.
-   * @throws EtcdOpsError MIRROR_RANGE_CHANGED; OrdersChanged when another run of this mirror wrote.
+   * Waits until the watch has delivered all events up to a revision, and checks them for writes by other clients. Returns `changed` if the
+   * range must be resynced. MUST be called while no transaction is in flight.
+   * @param options `isDue` says that a resync is already due.
+   * @throws EtcdOpsError MIRROR_RANGE_CHANGED, or OrdersChanged if another process of this mirror has written.
    */
   async judgeUpTo(revision: number, { isPatient = false, isDue = false } = {}): Promise<'equal' | 'changed'> {
     const { foreignWrites, logger, metrics } = this.#options;
-    // An interrupted copy has transactions with an unknown outcome; the next one begins a new watch.
+    // Skip the check during a replacement, a repair or a copy. An interrupted copy leaves transactions with an unknown outcome, and the
+    // next copy starts a new watch.
     if (this.#isReplacing || isRepairOrdered(this.#target) || this.#target.checkpoint?.copying === true) return 'equal';
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];
     if (found.length === 0) return 'equal';
-    // Expired leases explain deletions. If a resync is already due, expired leases may be the reason.
+    // Ignore deletions if leases have expired, because etcd then deletes keys itself. A resync that is already due may also have been
+    // caused by expired leases.
     const hasLost = isDue || (await this.#options.hasLostLeases());
     const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
     if (first === undefined) return 'changed';

@@ -13,7 +13,7 @@ import {
 const COMPARED_KEYS = 100;
 
 export interface CopiedOnto {
-  /** These name the mirror and its source cluster. */
+  /** The name of the mirror. `cluster` is the name of its source. */
   name: string;
   cluster: string;
   mapping: KeyMapping;
@@ -25,8 +25,8 @@ export interface CopiedOnto {
 }
 
 /**
- * Refuses a target that may be the source cluster itself, for a mirror that cannot ask the running source. The copy would delete the keys
- * written since the backup, or copy its own copies.
+ * Refuses a target that may be the source cluster itself. This check is for mirrors that cannot query the running source. A copy onto the
+ * source would delete the keys written since the backup, or would mirror its own writes again and again.
  * @throws EtcdOpsError MIRROR_ONTO_SOURCE
  */
 export async function refuseSource(state: SourceState, opened: ReadableState, onto: CopiedOnto): Promise<void> {
@@ -34,7 +34,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   const key = checkpointKey(name);
   const checkpoint = await unlessDenied(() => opened.get(key));
   if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw selfMirrorError(mapping);
-  // A checkpoint shows that the first copy has passed this check.
+  // Skip the check if the target has a checkpoint, because the first copy has then already passed it.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Copying would then delete the source's newer writes`,
@@ -64,7 +64,8 @@ async function mayBeSource(
     if (answer[0]?.createRevision === targetKey.createRevision) equal++;
   }
   if (compared === 0) return found.length > 0 && target.clusterId.toString(16) === clusterId;
-  // After a restore of the source to an earlier revision, later keys differ.
+  // Half of the keys are enough for a match. If the source was restored to an earlier revision, the keys created after that revision
+  // differ.
   return equal * 2 >= compared;
 }
 

@@ -15,8 +15,8 @@ import type { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged } from './state-copier.ts';
 
 /**
- * Up to this size, deltas are replayed revision by revision; beyond it, the difference of two states is written, which needs less time than
- * millions of old versions.
+ * The maximum total size of deltas that are replayed revision by revision. Above this size, the mirror writes only the difference between
+ * the two states, which is faster than writing millions of old key versions.
  */
 const REPLAY_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -54,7 +54,10 @@ export class RepositoryFollower {
     this.#need = options.need;
   }
 
-  /** Moves to the newest state that the repository has and the delay allows. Never goes back. */
+  /**
+   * Advances the target to the newest state in the repository that the configured delay allows. It never moves the target to an older
+   * state.
+   */
   async catchUp(): Promise<boolean> {
     const { repository, signal, logger, metrics, clock, delayMs } = this.#options;
     let point: SourcePoint;
@@ -75,7 +78,8 @@ export class RepositoryFollower {
       const { timeline, revision } = point.plan;
       if (timeline < checkpoint.source.timeline) return false;
       if (timeline === checkpoint.source.timeline && revision <= checkpoint.revision) {
-        // Without a delay, the mirror reads backups only because the event stream is unavailable, so the source may have newer changes.
+        // Report the target as current only for a delayed mirror. Any other mirror reads backups only because the event stream is
+        // unavailable, so the source may have newer changes.
         if (delayMs > 0) metrics.reached(clock.now() - delayMs);
         return false;
       }
@@ -94,8 +98,9 @@ export class RepositoryFollower {
   }
 
   /**
-   * Replays the changes up to a state where the deltas allow it, and otherwise writes the difference.
-   * @param options `mayEndEarlier`: ends with the deltas. A full snapshot can be ahead of them, while the event stream has what lies between.
+   * Brings the target to a state of the source. It replays the changes if the deltas allow that, and otherwise writes the difference.
+   * @param options With `mayEndEarlier`, it stops where the deltas end. A full snapshot can be newer than the last delta, and the event
+   * stream then has the changes in between.
    */
   async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
     const { repository } = this.#options;
@@ -121,7 +126,10 @@ export class RepositoryFollower {
     if (rest !== undefined) await this.#replay(rest);
   }
 
-  /** A new timeline may continue the old one after changes that are still to be skipped, so the old one is replayed past them first. */
+  /**
+   * Before a switch to a new timeline, replays the old timeline up to the last change that must be skipped. The new timeline may contain
+   * those changes, and a copy of it could not leave them out.
+   */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
     const { checkpoint, orders } = this.#target;
     if (checkpoint === undefined || checkpoint.copying === true || this.#need.isDue) return;
@@ -144,8 +152,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Returns the source state against which skipped changes are found. There is none for a repair or a return to an earlier state, which
-   * make both sides equal.
+   * Returns the state of the source with which the target is compared to find the skipped changes. Returns undefined for a repair and for a
+   * return to an earlier state, because both make the target exactly equal to the source.
    */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
@@ -166,7 +174,10 @@ export class RepositoryFollower {
     }
   }
 
-  /** Returns the source state just before the first pending skip at or below this point. */
+  /**
+   * Returns the state of the source just before the first change that must still be skipped, if that change is at or before the given
+   * revision.
+   */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
     if (checkpoint === undefined) return undefined;
@@ -197,8 +208,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Compares the whole range with the source at the checkpoint, as soon as the repository has that revision. If its retention removed it,
-   * compares with a later state.
+   * Resyncs the whole range with the source's state at the checkpoint, as soon as the repository has that revision. If retention has
+   * removed that revision, a later state is used.
    */
   async compareAgain({ revision, source: { timeline } }: Checkpoint): Promise<'again' | 'wait'> {
     const { repository, signal } = this.#options;
@@ -211,7 +222,7 @@ export class RepositoryFollower {
     }
   }
 
-  /** Whether changes that are still to come will be left out: a difference of two states would contain them. */
+  /** Returns whether some changes after the checkpoint must be skipped. Only a replay can skip them, because a copy would include them. */
   #hasSkips(checkpoint: Checkpoint): boolean {
     return skipsOn(checkpoint.source.timeline, this.#target.orders).some((skip) => liesAhead(skip, checkpoint));
   }

@@ -39,16 +39,16 @@ export interface ReplayedRevisions {
 }
 
 export interface ReplayOptions {
-  /** Revisions after `from` up to `to`. */
+  /** The replay starts after the revision `from`, and ends with the revision `to`. */
   from: number;
   to: number;
   mapping: KeyMapping;
-  /** The target. If the changes contain its own checkpoint, they come from the target's own backups, and are rejected. */
+  /** The mirror's target. Changes that contain the target's checkpoint come from backups of the target itself, and are rejected. */
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
   signal: AbortSignal;
 }
 
-/** The backups of the source: states and changes that the event stream does not have (any more). */
+/** Reads the backups of the source. They provide the states and changes that are not in the event stream. */
 export class RepositorySource {
   readonly #options: RepositorySourceOptions;
 
@@ -80,13 +80,15 @@ export class RepositorySource {
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
   }
 
-  /** Returns the deltas that lead from a revision to another one of the state's timeline; undefined when some are missing. */
+  /** Returns the deltas from `revision` to `to` on the timeline of the given state, or undefined if some deltas are missing. */
   deltasFrom(revision: number, to: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
     const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline);
     return chooseDeltas(timeline?.deltas ?? [], revision, to);
   }
 
-  /** Returns the last revision, at most that of the state, to which deltas lead from a revision without a gap. */
+  /**
+   * Returns the last revision that the deltas after `revision` reach without a gap. The result is at most the revision of the given state.
+   */
   deltasEnd(revision: number, { plan, inventory }: SourcePoint): number {
     const { deltas = [] } = inventory.timelines.find((one) => one.timeline === plan.timeline) ?? {};
     let end = revision;

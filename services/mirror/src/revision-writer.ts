@@ -12,7 +12,7 @@ import {
 import { withLastChanges, withoutSkipped } from './applied-changes.ts';
 import type { SourceRevision } from './source-revision.ts';
 
-/** Memory for changes that wait for their transaction. */
+/** The memory limit for changes that are queued for a transaction. */
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 /** How often the checkpoint is advanced over revisions that change no mirrored key. */
 const EMPTY_STEP_MS = 1_000;
@@ -24,7 +24,7 @@ export interface RevisionWriterOptions {
   /** The changes that the user told the mirror to leave out. */
   skips: readonly Skip[];
   clock: Clock;
-  /** TTL of a lease of the source, in seconds. `arrivedMs`: as given to `add`. */
+  /** Returns the TTL of a lease of the source, in seconds. `arrivedMs` is the value that was passed to `add`. */
   ttlOf: (lease: bigint, arrivedMs: number | undefined) => Promise<number>;
   /** Called before each transaction. */
   onPlanned?: ((transaction: PlannedTransaction) => void) | undefined;
@@ -57,7 +57,10 @@ export class RevisionWriter {
     return this.#options.target.checkpoint!.revision;
   }
 
-  /** @param arrivedMs the monotonic time now, for revisions of a live feed. */
+  /**
+   * Queues revisions.
+   * @param arrivedMs The current monotonic time, if the revisions come from a live feed.
+   */
   add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
     for (const given of revisions) {
@@ -76,7 +79,7 @@ export class RevisionWriter {
     return this.#arrived.promise;
   }
 
-  /** Writes everything in the queue. `before`: called before each transaction. */
+  /** Writes everything in the queue. `before` is called before each transaction. */
   async drain(before?: () => Promise<void>): Promise<'done' | 'changed'> {
     for (;;) {
       await before?.();
@@ -86,10 +89,13 @@ export class RevisionWriter {
     }
   }
 
-  /** Makes one transaction; `idle`: there was nothing to do. With `isLast`, the checkpoint also moves over revisions without mirrored keys. */
+  /**
+   * Writes one transaction, or returns `idle` if there is nothing to write. With `isLast`, the checkpoint also advances over revisions that
+   * change no mirrored key.
+   */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
     const { target, leases, clock, ttlOf, onPlanned, onWritten } = this.#options;
-    // Keys are moved first, because the event with a new TTL is not read again once the checkpoint has passed it.
+    // First move the keys of leases whose TTL has changed. The event with the new TTL is not read again once the checkpoint has passed it.
     while (leases.mustMove) if ((await leases.moveRegranted(target)) === 'changed') return 'changed';
     const checkpoint = target.checkpoint!;
     const { revision, part = 0 } = checkpoint;
@@ -99,8 +105,8 @@ export class RevisionWriter {
       return 'idle';
     }
     if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
-    // The checkpoint must demand a resync first. The next use of an expired lease replaces its record, which is the only other sign that
-    // keys are missing.
+    // If a lease has expired, first set `mustCompare` in the checkpoint. The lease's record is the only other sign that keys are missing,
+    // and the next use of the lease replaces that record.
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }
@@ -126,8 +132,8 @@ export class RevisionWriter {
   }
 
   /**
-   * Halves the transaction limits after etcd has refused a request. The server's `--max-txn-ops` or `--max-request-bytes` is below etcd's
-   * default, or a value fills a request.
+   * Halves the transaction limits after etcd has refused a request. That happens if the server's `--max-txn-ops` or `--max-request-bytes`
+   * is below etcd's default, or if a single value fills a request.
    */
   #lowerLimits({ changes }: PlannedTransaction, writes: readonly KeyWrite[]): void {
     if (changes.length <= 1) throw tooLarge(writes[0]!);

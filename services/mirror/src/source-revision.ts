@@ -2,14 +2,14 @@ import { scanKeyValue, type RowBlock } from '@etcd-ops/core';
 import { isReserved, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import { selfMirrorError } from './refuse-source.ts';
 
-/** One row of the source: a put, or, without a value, a deletion. */
+/** One change of the source. It is a put if it has a value, and a deletion otherwise. */
 export interface SourceChange {
-  /** Position of the row in its revision. */
+  /** The position of the change within its revision. */
   sub: number;
-  /** Its key at the target. */
+  /** The name of the key at the target. */
   key: Buffer;
   value: Buffer | undefined;
-  /** Lease at the source; 0n: none. */
+  /** The lease id at the source, or 0n if the key has no lease. */
   lease: bigint;
 }
 
@@ -17,11 +17,14 @@ export interface SourceChange {
 export interface SourceRevision {
   revision: number;
   changes: SourceChange[];
-  /** Time by which the source had reached it; 0: unknown. */
+  /** The time by which the source had reached this revision, or 0 if that is unknown. */
   observedMs: number;
 }
 
-/** In a revision key, the sub revision follows the main one (8 bytes) and a separator; only its lower half is ever used. */
+/**
+ * The offset of the sub revision's lower half in a revision key. The sub revision follows the main revision (8 bytes) and a separator, and
+ * its upper half is never used.
+ */
 const SUB_OFFSET = 13;
 const REVISION_KEY_BYTES = 17;
 
@@ -31,14 +34,17 @@ export class RevisionReader {
   readonly #target: Pick<MirrorTarget, 'isOwnCheckpoint'> | undefined;
   #open: SourceRevision | undefined;
 
-  /** @param target if given, a mirror that would copy its own copies is refused. */
+  /**
+   * @param target If it is given, rows that contain the target's own checkpoint are rejected, because the source is then the target itself.
+   */
   constructor(mapping: KeyMapping, target?: Pick<MirrorTarget, 'isOwnCheckpoint'>) {
     this.#mapping = mapping;
     this.#target = mapping.overlapsItself ? target : undefined;
   }
 
   /**
-   * Returns the revisions that are complete now: all but the last one. Copies what it keeps.
+   * Adds rows, and returns the revisions that are now complete, which are all except the last. The bytes that are kept are copied from the
+   * block.
    * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the source is the target itself.
    */
   add(block: RowBlock, first: number, end: number, observedMs: number): SourceRevision[] {
@@ -56,7 +62,7 @@ export class RevisionReader {
     return complete;
   }
 
-  /** Returns the last revision, when it is known to be complete. */
+  /** Returns the last revision. Call it only when that revision is known to be complete. */
   end(): SourceRevision[] {
     const last = this.#open;
     this.#open = undefined;

@@ -3,8 +3,9 @@ import { refusePattern, type KeyMapping, type ReadableState } from '@etcd-ops/et
 import type { Logger } from '@etcd-ops/service-kit';
 
 /**
- * Kubernetes passes the key in etcd to AES-GCM as authenticated data (`authenticatedDataString` in apiserver's etcd3 store), so such a value
- * cannot be decrypted under another key. KMS v2 always uses AES-GCM, KMS v1 from Kubernetes 1.25 on; aescbc and secretbox ignore that data.
+ * Matches encrypted Kubernetes values that cannot be decrypted if they are stored under another etcd key. Kubernetes passes the etcd key to
+ * AES-GCM as authenticated data (`authenticatedDataString` in apiserver's etcd3 store). KMS v2 always uses AES-GCM, and KMS v1 does from
+ * Kubernetes 1.25 on. aescbc and secretbox ignore the authenticated data.
  */
 const BOUND_TO_KEY = /^k8s:enc:(aesgcm|kms:v[12]):/;
 const OF_KUBERNETES = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
@@ -16,7 +17,7 @@ const OTHER_KEYS_MAX = 1_000;
 export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
-  /** The search ends after the first warning. */
+  /** Whether values are still checked against `BOUND_TO_KEY`. The check ends after the first warning. */
   #searchesForBound: boolean;
 
   constructor(mapping: KeyMapping, logger: Logger) {
@@ -26,8 +27,8 @@ export class SourceSurvey {
   }
 
   /**
-   * Looks at the source before the first copy writes anything.
-   * @throws EtcdOpsError USAGE for a prefix that is a pattern.
+   * Checks the keys of the source before the first copy writes anything.
+   * @throws EtcdOpsError USAGE if the prefix is a pattern.
    */
   async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
     const { prefix } = this.#mapping;

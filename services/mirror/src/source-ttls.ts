@@ -2,17 +2,21 @@ import { monotonicMs, pollUntil, type Clock, type LeaseRecord } from '@etcd-ops/
 import type { ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** How long changes wait for the watcher to publish the TTL of a new lease. If the TTL comes later, the keys move to another lease. */
+/**
+ * How long changes wait for the watcher to publish the TTL of a new lease. If the TTL arrives later, the keys are then moved to a lease
+ * with that TTL.
+ */
 const TTL_WAIT_MS = 500;
 const TTL_POLL_MS = 5;
 /**
- * Maximum number of cached TTLs, which take about 100 MB. It is more than the deltas of one replay contain. The oldest entries are dropped.
+ * The maximum number of cached TTLs. This many take about 100 MB, and are more than the deltas of one replay contain. Beyond the limit, the
+ * oldest entries are dropped.
  */
 const TTLS_MAX = 1_000_000;
 
 export interface SourceTtlsOptions {
   leaseUnknownTtlSeconds: number;
-  /** The running source, if it can be asked. */
+  /** The running source cluster, if the mirror is connected to it. */
   live?: Pick<ReadableState, 'leaseTtlSeconds'> | undefined;
   onLearned?: ((lease: bigint, ttlSeconds: number) => void) | undefined;
   clock: Clock;
@@ -20,7 +24,7 @@ export interface SourceTtlsOptions {
   signal: AbortSignal;
 }
 
-/** Adds what a watcher found out about leases, in the form that `SourceTtls.learn` takes. */
+/** Adds the TTLs from a watcher's lease records to `ttls`, in the form that `SourceTtls.learn` takes. */
 export function noteTtls(ttls: Map<bigint, number>, records: readonly LeaseRecord[]): void {
   for (const { id, grantedTtlSeconds, source } of records) {
     if (grantedTtlSeconds > 0 || (source === 'gone' && !ttls.has(id))) ttls.set(id, grantedTtlSeconds);
@@ -38,7 +42,7 @@ export class SourceTtls {
 
   /**
    * Records the TTL of a lease.
-   * @param ttlSeconds 0: the lease had ended before the watcher asked, as those of locks often have.
+   * @param ttlSeconds It is 0 if the lease had ended before the watcher could read its TTL. That is common for the leases of locks.
    */
   learn(lease: bigint, ttlSeconds: number): void {
     if (ttlSeconds > 0 || !this.#ttls.has(lease)) this.#ttls.set(lease, ttlSeconds);
@@ -62,8 +66,8 @@ export class SourceTtls {
 
   /**
    * Returns the TTL of a lease. It may wait briefly, because the watcher can publish the TTL after the lease's first key.
-   * @param arrivedMs When that key arrived from the event stream, so that the waits of a backlog do not add up. Without it, there is no
-   * wait.
+   * @param arrivedMs When that key arrived from the event stream. The wait is counted from this time, so that the waits for many queued
+   * keys do not add up. Without this argument, the method does not wait.
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
     const { clock, signal, leaseUnknownTtlSeconds, logger, live } = this.#options;

@@ -33,7 +33,7 @@ export class OrdersChanged extends EtcdOpsError {
 }
 
 export interface StateCopierOptions {
-  /** This is the mirror's name. */
+  /** The name of the mirror. */
   name: string;
   cluster: string;
   mapping: KeyMapping;
@@ -54,7 +54,7 @@ export interface StateCopierOptions {
   onBegun: () => void;
 }
 
-/** Makes the range of the target equal to a state of the source, whatever it holds. */
+/** Makes the mirrored range of the target equal to a state of the source, whatever the range contained before. */
 export class StateCopier {
   readonly #options: StateCopierOptions;
   #limits: TransactionLimits = LIMITS_DEFAULT;
@@ -64,9 +64,10 @@ export class StateCopier {
   }
 
   /**
-   * Compares both sides and writes the differences, in key order. Until it has finished, the checkpoint says `copying`, and the target has
-   * keys of two states. Returns the number of keys written.
-   * @param base the state at the checkpoint, if what was skipped up to there is to stay out.
+   * Compares source and target, and writes the differences in key order. Until it has finished, the checkpoint says `copying`, and the
+   * target has a mix of old and new keys. Returns the number of keys written.
+   * @param base The state of the source at the checkpoint. If it is given, the copy leaves out the changes that were skipped up to that
+   * state.
    * @throws OrdersChanged
    */
   async copy(state: SourceState, base?: SourceState): Promise<number> {
@@ -134,8 +135,8 @@ export class StateCopier {
   }
 
   /**
-   * Returns whether the target is at a different state than the given one. The backup of its current state may be missing a TTL that was
-   * learned later.
+   * Returns whether the target is at a different state than the given one. If the state is the same, the lease TTLs must not be updated
+   * from its backup, which may be missing a TTL that the mirror learned later.
    */
   #isAtOtherState({ timeline, revision }: SourceState): boolean {
     const known = this.#options.target.checkpoint;
@@ -164,8 +165,8 @@ export class StateCopier {
   }
 
   /**
-   * Rejects copying a cluster into its own range, which is detected when the source has the checkpoint that was just written to the target.
-   * `before` is the previous checkpoint.
+   * Rejects a copy of a cluster into its own mirrored range. Source and target are the same cluster if the source has the checkpoint that
+   * was just written to the target. `before` is the previous checkpoint.
    */
   async #refuseSelfMirror(opened: ReadableState, before: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
@@ -173,7 +174,8 @@ export class StateCopier {
     const key = checkpointKey(name);
     const found = await opened.get(key);
     if (found === undefined || !target.isOwnCheckpoint(key, found.value)) return;
-    // The checkpoint is removed. Otherwise a later run from backups would take it for an approved copy, and continue that copy.
+    // Remove the new checkpoint. Otherwise a later run that reads backups would assume that the copy had passed this check, and would
+    // continue it.
     if (before === undefined) await retry(() => keys.write([], [{ key, value: undefined, lease: 0n }]), { signal });
     else await target.advance([], before);
     throw selfMirrorError(mapping);
@@ -195,7 +197,7 @@ export class StateCopier {
     if (outcome === 'changed') throw new OrdersChanged();
     if (outcome === 'no-lease') await leases.checkLost();
     else if (batch.length === 1) throw tooLarge(writes[0]!);
-    // Later batches of this copy are still split when they fail. The next copy starts with the lower limits.
+    // Lower the limits for the next copy. The remaining batches of this copy keep their size, and are split if they fail.
     else this.#limits = { changes: Math.ceil(batch.length / 2), bytes: Math.ceil(this.#limits.bytes / 2) };
     const half = Math.ceil(batch.length / 2);
     await this.#write(batch.slice(0, half), state, pace);

@@ -6,7 +6,7 @@ import type { SourceRevision } from './source-revision.ts';
 export class WatchedRevisions {
   readonly #mapping: KeyMapping;
   #gathered: SourceRevision[] = [];
-  /** Events of the last revision so far, those that are not mirrored included. */
+  /** The number of events in the last revision so far, including events for keys that are not mirrored. */
   #sub = 0;
 
   constructor(mapping: KeyMapping) {
@@ -32,7 +32,7 @@ export class WatchedRevisions {
     );
   }
 
-  /** Returns what was gathered. MUST be called only when the last revision is complete. */
+  /** Returns the collected revisions. MUST be called only when the last revision is complete. */
   take(): SourceRevision[] {
     const gathered = this.#gathered;
     this.#gathered = [];

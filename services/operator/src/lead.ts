@@ -35,7 +35,7 @@ export async function lead(
   };
   const running: Promise<void>[] = [];
   try {
-    // The caches are filled first, so that nothing is removed because of an incomplete list.
+    // Fill the caches first. With an incomplete list of resources, the loops could remove clusters whose resources still exist.
     await Promise.all([operator.stores.start(), operator.backups.start(), operator.tasks.start()]);
     await retry(() => clusters.refresh(), {
       signal,

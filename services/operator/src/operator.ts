@@ -13,7 +13,7 @@ export interface Operator {
   api: KubernetesApi;
   context: ServiceContext;
   settings: OperatorSettings;
-  /** This is the PEM certificate of the server from which Jobs read backups. */
+  /** The PEM certificate of the server from which Jobs read backups. */
   certificate: string;
   /** Aborted when this replica stops leading. */
   signal: AbortSignal;

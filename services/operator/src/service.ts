@@ -6,9 +6,10 @@ import { lead } from './lead.ts';
 import { serveRepositories } from './restore/repository-server.ts';
 import { settingsWithHost, type OperatorSettings } from './settings.ts';
 
-/** `etcd-ops service operator`. Never returns. */
+/** Runs the command `etcd-ops service operator`. It never returns. */
 export async function runOperator(): Promise<never> {
-  // By default, V8 lets the heap grow fourfold between garbage collections, and each poll of a large fleet produces megabytes of garbage.
+  // Limit the growth of the heap. By default, V8 lets it grow fourfold between garbage collections, and each poll of a large fleet produces
+  // megabytes of garbage.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({ name: 'operator', settings: settingsWithHost, create: createOperatorService });
 }

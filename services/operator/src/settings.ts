@@ -2,7 +2,9 @@ import { baseSettings, booleanSetting, integerSetting, listSetting } from '@etcd
 import { PRESET_NAMES } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/**
+ * The shared description of the settings that list service accounts. Settings with the same description share a line in docs/SETTINGS.md.
+ */
 const READERS =
   "The service accounts in the operator's namespace that may read each kind of Secret: etcd credentials, store credentials, and private keys or credentials for writing to etcd.";
 
@@ -32,7 +34,8 @@ export const operatorSettings = z.object({
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
     'The maximum size in bytes of the backlog in NATS for each EtcdBackup. JetStream reserves this space.',
   ),
-  // The kubelet evicts a pod that exceeds the limit of its emptyDir, which the pod cannot see. The manifests of 0.5 allow 64 MiB.
+  // The limit is a setting, because a pod cannot see the size limit of its emptyDir, and the kubelet evicts a pod that exceeds it. The
+  // manifests of version 0.5 allow 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
     'The size of the largest full snapshot that the operator unpacks in TMPDIR to check the passwords of a restore.',
   ),
@@ -47,7 +50,7 @@ export const operatorSettings = z.object({
 export const settingsWithHost = operatorSettings.extend({ httpHost: baseSettings.shape.httpHost });
 export type OperatorSettings = z.output<typeof settingsWithHost>;
 
-/** Returns the namespaces in which the operator lists and watches. Undefined stands for all at once. */
+/** Returns the namespaces in which the operator lists and watches resources. An entry of undefined means all namespaces. */
 export function servedNamespaces(settings: OperatorSettings): (string | undefined)[] {
   const { operatorNamespace: own, operatorServedNamespaces: others } = settings;
   return others.length === 0 ? [undefined] : [...new Set([own, ...others])];

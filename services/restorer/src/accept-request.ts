@@ -17,7 +17,10 @@ import { EtcdOpsError, retry } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
-/** Retry settings for a NATS leader election, during which NATS does not respond. Retrying saves the client from repeating its request. */
+/**
+ * Retry settings for a NATS leader election, during which NATS does not respond. The restorer retries, so that the client does not have to
+ * repeat its request.
+ */
 export const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
 /** Handles `etcdops.snapshot`, which queues either a full snapshot or a delta of all events captured so far. */
@@ -82,9 +85,9 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
 }
 
 /**
- * Records a job and then queues its task, so that a returned id can always be looked up. The task is the message for a worker, and the job
- * is the record that clients poll. `bus` is the NATS connection for the task, and `ops` is the connection to the NATS account that clients
- * use.
+ * Records a job and then queues its task. With this order, a job id that was returned can always be looked up. The task is the message for
+ * a worker, and the job is the record that clients poll. `bus` is the NATS connection for the task, and `ops` is the connection to the NATS
+ * account that clients use.
  */
 export async function queue(
   task: TaskInput,

@@ -27,7 +27,7 @@ import { findSharedTargets } from './shared-targets.ts';
  * later replies.
  */
 const WAIT_MS_MAX = 270_000;
-/** Extra time for queueing the task, or for reading the state of its job one last time. */
+/** The time added to the reply timeout for queueing the task, or for reading the state of its job one last time. */
 const SPARE_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
 const NOT_AWAITED =
@@ -44,9 +44,9 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
 }
 
 /**
- * Handles `etcdops.restore`: records the job, plans the restore and queues it. If planning fails, the task is still queued, with the error
- * in `refusal`, because clients poll the id and expect the error in the job, the task history and the notifications. A request that repeats
- * the id of an earlier request gets the state of that job.
+ * Handles `etcdops.restore`. It records the job, plans the restore and queues the task. If planning fails, the task is still queued, with
+ * the error in `refusal`. That is because clients poll the job id, and expect the error in the job, the task history and the notifications.
+ * A request that repeats the id of an earlier request gets the state of the earlier job.
  * @param signal Aborted when the time for the reply has run out.
  * @param zone The time zone in which the user gave the time. Later replies show their times in this zone.
  */
@@ -85,7 +85,8 @@ export async function acceptRestore(
   try {
     await record.begin(request, zone, signal);
     checked = await preflightAfterFirstFull(request, host, record, signal);
-    // The same request may have reached another restorer meanwhile. If both still queue it, NATS drops the second task by its id.
+    // Check again for a repeated request, because another restorer may have received the same request meanwhile. If both restorers still
+    // queue it, NATS drops the second task as a duplicate.
     const overtaken = await answerRepetition();
     if (overtaken !== undefined) return overtaken;
     await record.queue(checked.task, signal);
@@ -181,7 +182,7 @@ export async function awaitEnd(
 
 function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> {
   const { code, message } = failure;
-  // The default advice for this error code applies to a single daemon, and not to a fleet.
+  // Replace the default advice for this error code, which applies to a single daemon and not to a fleet.
   if (code === 'NO_BACKUP' && failure.remedy === undefined) {
     return {
       code,

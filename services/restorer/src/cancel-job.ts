@@ -28,7 +28,10 @@ export function createCancelApi(context: Context, memory: ProgressMemory): ApiEn
   });
 }
 
-/** Requests the cancellation, waits briefly, and returns the job's state. Only the worker ends a job, because only it can clean up. */
+/**
+ * Requests the cancellation of a job, waits briefly, and returns the job's state. Only the worker that runs a job may end it, because only
+ * that worker can clean up.
+ */
 async function cancelJob(
   id: string,
   context: Context,
@@ -47,7 +50,7 @@ async function cancelJob(
   const read = () => readJob(id, context, memory, signal);
   const timeoutMs = untilMs - monotonicMs(clock);
   job = await readUntil(read, (now) => !isPending(now), { everyMs: POLL_MS, timeoutMs, signal, clock });
-  // The worker may have finished the job without seeing the cancellation request.
+  // Delete the cancellation request if the worker has finished the job without seeing that request.
   if (job.state === 'done') await requests.delete(key);
   return job;
 }

@@ -5,7 +5,8 @@ type DurableState = NonNullable<ClusterReport['durable']>;
 
 /**
  * Returns the newest revision that has been uploaded to the repository. The uploader's `position` advances only with deltas, so the last
- * full snapshot is newer if deltas are off. Timelines are compared first, because revisions start over when etcd is restored.
+ * full snapshot is newer if deltas are disabled. Timelines are compared before revisions, because the revision can go back when etcd is
+ * restored.
  */
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);
@@ -20,8 +21,8 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
 }
 
 /**
- * Returns when the last delta was captured. Its upload may be much later, as after a restart, and it does not contain the writes in
- * between.
+ * Returns when the changes in the last delta were captured. The upload time is not used, because it may be much later, for example after a
+ * restart. The delta does not contain the writes between the two times.
  */
 function capturedAt({ deltaKey = '', updatedAt }: Position): string {
   const delta = parseObjectKey(deltaKey);
@@ -30,8 +31,8 @@ function capturedAt({ deltaKey = '', updatedAt }: Position): string {
 }
 
 /**
- * Derives the uploaded state from the last full snapshot, which contains every change before its start time. Its object key records that
- * time.
+ * Derives the newest uploaded state from the last full snapshot. A snapshot contains every change before its start time, which is part of
+ * its object key.
  */
 function stateOfFull(done: LastDone | undefined): DurableState | undefined {
   const { key, timeline, revision } = done?.summary ?? {};

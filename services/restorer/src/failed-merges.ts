@@ -19,9 +19,8 @@ const PAUSE_MS_MAX = 24 * 3_600_000;
 const FORGOTTEN_AFTER_MS = 2 * PAUSE_MS_MAX;
 
 /**
- * Backs off from merges that have failed, so that their inputs are not downloaded again at every run. A merge joins the small deltas of one
- * time window into one object. The backoff is kept only in memory, because another process needs just one attempt to detect the same
- * failure.
+ * Delays the retry of failed merges, so that their deltas are not downloaded again at every run. A merge joins the small deltas of one time
+ * window into one object. The backoff is kept only in memory, because a new process needs just one attempt to detect the same failure.
  */
 export class FailedMerges {
   readonly #clock: Pick<Clock, 'now'>;

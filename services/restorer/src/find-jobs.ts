@@ -35,7 +35,7 @@ export async function findJob(
   }
   const recorded = (await jobsOf(cluster, context))
     .filter((job) => job.kind === (kind ?? job.kind))
-    // A series of refused requests must not hide a restore that is still running.
+    // Consider only the newest refused requests, so that many refusals cannot hide a restore that is still running.
     .filter(({ refusal }, index) => refusal === undefined || index < REFUSALS_MAX);
   const found = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
   const chosen = found.find((job) => job.kind === found[0]!.kind && isPending(job)) ?? found[0];
@@ -44,7 +44,10 @@ export async function findJob(
   return { ...chosen, ...(others.length > 0 && { others }) };
 }
 
-/** Describes the last restore of the past hour that has not failed, because its client may have timed out before the reply arrived. */
+/**
+ * Describes the last restore of the past hour that has not failed. The user may not know about that restore, because the client may have
+ * timed out before the reply arrived.
+ */
 export async function describeEarlierRestore(
   cluster: unknown,
   ownId: unknown,
@@ -64,7 +67,7 @@ export async function describeEarlierRestore(
   return undefined;
 }
 
-/** Returns the restores of a cluster and then its other jobs, each newest first. */
+/** Returns the restores of a cluster, followed by its other jobs. Both groups are sorted newest first. */
 async function jobsOf(cluster: unknown, { ops }: ServiceContext): Promise<Job[]> {
   return (await jobs(ops).all())
     .map(({ value }) => value)

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { SNAPSHOT_NAME } from './restore-plan.ts';
 
 /**
- * Maximum number of directories to search, because a restore root may be a whole disk. The search is breadth-first, so the deepest
- * directories are skipped.
+ * The maximum number of directories to search. A limit is needed because a restore root may be a whole disk. The search is breadth-first,
+ * so the limit cuts off the deepest directories.
  */
 const DIRECTORIES_MAX = 20_000;
 
@@ -28,7 +28,10 @@ export interface FoundRestore {
   expiresAt: Date | undefined;
 }
 
-/** Finds finished restores by their receipt files, and skips those on which an etcd is running. It does not follow symbolic links. */
+/**
+ * Finds finished restores by the receipt file that each restore writes. It skips directories on which an etcd is running, and does not
+ * follow symbolic links.
+ */
 export async function* findRestores(roots: readonly string[]): AsyncGenerator<FoundRestore> {
   const directories = new Set(roots);
   for (const directory of directories) {
@@ -49,7 +52,7 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   const isFile = basename(folder) !== 'member';
   const [path, own] = isFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
   const names = isFile ? own : await readdir(folder, { recursive: true });
-  // A running etcd preallocates its next WAL file under a name that ends in `.tmp`.
+  // Skip a directory that an etcd is using. A running etcd preallocates its next WAL file under a name that ends in `.tmp`.
   if (names.some((name) => name.endsWith('.tmp'))) return undefined;
   const files = await Promise.all(names.map((name) => lstat(join(folder, name))));
   // A restore writes its receipt last, so a newer database or WAL file means that etcd has been started on the data.

@@ -1,4 +1,4 @@
-/** A page must fit into a message; the default limit of NATS is 1 MiB. */
+/** The maximum size of a page, which must fit into one NATS message. The default limit of NATS is 1 MiB. */
 const PAGE_BYTES_MAX = 400 * 1024;
 
 /** Returns as many of the first items as fit into one reply, but always at least one item. */

@@ -3,8 +3,8 @@ import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 import { createIdentityLoader } from '@etcd-ops/service-kit';
 
 /**
- * Checks that the restorer's key files can decrypt new backups of a cluster. A restorer may deliberately have no key. A key command is not
- * run for this check, because each call to a key service may be billed and audited.
+ * Checks that the restorer's key files can decrypt new backups of a cluster. A restorer may deliberately have no key. If a command that
+ * prints keys is configured, this check does not run it, because each call to a key service may be billed and audited.
  * @returns false if the backups are encrypted, and no key is configured.
  * @throws EtcdOpsError IDENTITY_MISSING, and the errors of `IdentityLoader`.
  */

@@ -48,13 +48,13 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const cluster = spec.name;
   // The recommended set-up gives the services no decryption keys, so a missing key does not cause a warning.
   if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
-  // The hold is taken before the listing, so that retention cannot remove what is about to be read.
+  // Protect the backups from deletion (a hold) before listing them, so that retention cannot remove objects that are about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
   const inventory = await readInventory(store, cluster, { signal });
   const plan = planRestore(inventory, { kind: 'latest' });
   if (plan.deltas.length === 0) return { base: describeBase(plan.full) };
   const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
-  // The merged snapshot would be marked as compacted, although the cluster was never compacted.
+  // Do not merge if the cluster was never compacted, because the merged snapshot would wrongly be marked as compacted.
   if (compactRevision < 1) return { reason: 'no compaction of the cluster is recorded' };
   const stored = await storeInterim({
     store,

@@ -28,14 +28,14 @@ export interface MergeTaskOptions {
   store: ObjectStore;
   scratchDir: string;
   /**
-   * The decryption keys. Merging encrypted deltas needs both these and the recipients, because the deltas are decrypted, joined and
-   * encrypted again.
+   * The private keys for decryption. Merging encrypted deltas needs both these keys and the public keys (`recipients`), because the deltas
+   * are decrypted, joined and encrypted again.
    */
   identities?: Identities | undefined;
   recipients?: Recipients | undefined;
   logger: Logger;
   metrics: ProofMetrics;
-  /** Failed merges are remembered from one task to the next. */
+  /** The record of failed merges, which is kept from one task to the next. */
   failed: FailedMerges;
   clock: Clock;
   context: Pick<TaskContext, 'signal' | 'progress'>;
@@ -54,7 +54,7 @@ const WINDOW_ERROR_CODES = [
 ] as const;
 /** Maximum age of the cached list of timelines. The periodic repository inspections usually refresh it sooner. */
 const TIMELINE_AGE_MS = 15 * 60_000;
-/** Maximum number of keys in an entry of the task history. */
+/** The maximum number of object keys in an entry of the task history. */
 const KEYS_MAX = 8;
 
 /**
@@ -65,7 +65,8 @@ const KEYS_MAX = 8;
 export async function runMergeTask({ spec, store, clock, context, ...rest }: MergeTaskOptions): Promise<TaskOutcome> {
   const { signal, progress } = context;
   const { windowsMs, settleMs, bytesMax } = spec.merging;
-  // Without decryption keys, which is the recommended set-up, encrypted deltas are skipped. Otherwise every run would download all of them.
+  // Skip encrypted deltas if this restorer has no decryption keys, which is the recommended set-up. Otherwise every run would download
+  // those deltas in vain.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   let locked = 0;
   let inventory!: Inventory;
@@ -82,7 +83,8 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   if (due.length === 0) {
     return { changed: false, summary: { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) } };
   }
-  // The hold prevents retention from deleting the deltas during the merge. It protects only objects that are listed after it was taken.
+  // Take a hold, which prevents retention from deleting the deltas during the merge. A hold protects only objects that are listed after it
+  // was taken.
   await using _hold = await holdObjects(store, { cluster: spec.name, purpose: 'merge' });
   for (const [timeline, [oldest]] of Map.groupBy(due, (job) => job.timeline)) {
     // The new listing also shows the deltas that another restorer has merged.
@@ -130,7 +132,7 @@ async function mergeOne(
 ): Promise<MergedDelta | undefined> {
   const { cluster, first, last } = job;
   try {
-    // Summaries are merged first, because a window whose deltas are merged is not planned again.
+    // Merge the summaries of deletions before the deltas. Once the deltas of a window are merged, that window is not processed again.
     const window = { ...job, identities, recipients, signal: context.signal };
     if (inventory.summaries !== undefined) await mergeSummaries(store, inventory.summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });

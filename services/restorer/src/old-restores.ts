@@ -11,8 +11,8 @@ import { restorerShell, type RestorerSettings } from './settings.ts';
 import { DEFAULT_FOLDER } from './sweep-restores.ts';
 
 /**
- * Closes a suggested command's input. If several commands are piped into a shell, `docker compose exec` would otherwise consume the later
- * commands.
+ * A redirection that closes the standard input of a suggested command. If several commands are piped into a shell, `docker compose exec`
+ * would otherwise consume the later commands.
  */
 const NO_INPUT = '</dev/null';
 const OLD_MS = 24 * 3_600_000;

@@ -5,8 +5,8 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { assertBelowRoots, refused, type PlaceBelowRoot } from './restore-roots.ts';
 
 /**
- * Linux lists open file descriptors here. A path below it always refers to the opened directory, even if the directory's name is later
- * replaced.
+ * The directory in which Linux lists a process's open file descriptors. A path through it always refers to the opened directory, even if
+ * that directory's name is later given to something else.
  */
 const PROC_FD_DIR = '/proc/self/fd';
 const DIRECTORY = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
@@ -17,13 +17,17 @@ export interface Target {
   walDir?: string;
 }
 
-/** The real paths that restores in this process are writing to. Paths such as `/proc/self/fd/17` would not reveal a conflict. */
+/**
+ * The real paths that restores in this process are writing to. Real paths are used because two paths such as `/proc/self/fd/17` would not
+ * reveal that two restores write to the same directory.
+ */
 const inUse = new Set<string>();
 
 /**
- * Protects the target directories of a restore against symlink races while `work` runs. Between check and use, a user who can write below a
- * root could replace a directory by a link. So each directory from the root down is opened relative to the one before it, never through a
- * link, and created if necessary; `work` gets the path of the open directory. Errors name the real path.
+ * Protects the target directories of a restore against symlink races while `work` runs. A user who can write below a restore root could
+ * replace a directory by a link after the path was checked. To prevent that, each directory from the restore root down is created if
+ * necessary, and opened relative to its parent without following links. `work` gets a path that refers to the opened directory. Error
+ * messages show the real path instead.
  * @throws EtcdOpsError TARGET_REFUSED, TARGET_OCCUPIED, and what `work` throws.
  */
 export async function withPinnedTargets<Result>(
@@ -105,7 +109,7 @@ async function holdOpen(opening: Promise<FileHandle>, path: string, pins: AsyncD
   } catch (error) {
     if (codeOf(error) === 'ELOOP') throw refused(path, 'a directory in its path was replaced by a symbolic link');
     if (codeOf(error) === 'ENOTDIR') {
-      // With O_DIRECTORY, the error is the same for a link and a file.
+      // The message covers both a link and a file, because opening with O_DIRECTORY gives the same error for both.
       throw refused(path, 'it, or a part of its path, is not a directory');
     }
     throw new EtcdOpsError('DISK_FAILED', {

@@ -35,7 +35,8 @@ export async function checkedTask(
 ): Promise<RestoreTask> {
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
-  // A restorer of another pool has its own roots and checks them itself. It also replaces the root of a default directory.
+  // Use a placeholder root for another pool if this restorer has no roots. The restorer of that pool checks the paths against its own
+  // roots, and moves a default directory below one of them.
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
   const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
@@ -67,11 +68,12 @@ export async function planRequestedMoment(
   }
 }
 
-/** Answers `etcdops.plan`, the dry run of `etcdops.restore`. It refuses the same requests, but needs no decryption key. */
+/** Handles `etcdops.plan`, the dry run of `etcdops.restore`. It refuses the same requests as a restore, but needs no decryption key. */
 export async function answerPlan(request: RestoreRequest, host: RequestHost, signal: AbortSignal): Promise<PlanAnswer> {
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
-  // The directories of another pool are on another host. On this host, only directories below the restore roots may be inspected.
+  // Inspect the target directories only if they are on this host and below its restore roots. The directories of another pool are on
+  // another host.
   const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });

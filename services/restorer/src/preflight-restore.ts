@@ -6,16 +6,20 @@ import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-re
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 
-/** Time limit for the preflight. `nats req` waits 5 s by default, and the caller must get its job id even if the store is slow. */
+/**
+ * The time limit for planning a restore before it is queued. `nats req` waits 5 s by default, and the caller must get its job id even if
+ * the store is slow.
+ */
 const PLAN_MS_MAX = 2_000;
 /**
- * The longer limit for a request whose member list comes from the backups, because no task can be built without it. Searching the backups
- * for the revision before a deletion can take this long.
+ * The longer time limit for a request that takes its member list from the backups. No task can be built without that list, so the plan must
+ * finish. Searching the backups for the revision before a deletion can take this long.
  */
 export const MEMBERS_MS_MAX = 60_000;
 
 /**
- * Limits concurrent restore forecasts. Each may cache 32 MiB of deltas, and after the loss of a site, all clusters are restored at once.
+ * Limits how many restores are estimated at the same time. Each estimate may cache 32 MiB of deltas, and after the loss of a site, all
+ * clusters are restored at once.
  */
 const FORECASTS = new Semaphore(2);
 
@@ -32,7 +36,9 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
   'NEWEST_NOT_RESTORABLE',
 ];
 
-/** Errors that result from this host's disks and keys. Another host in the pool may get the task, so the decision is left to the worker. */
+/**
+ * Errors that result from this host's disks and keys. They do not refuse the request, because another host in the pool may run the task.
+ */
 const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
 /**
@@ -40,7 +46,7 @@ const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED',
  * put into the task as its `refusal`. If planning cannot finish, as during an outage of the store, the reply gets only a warning. `mayFail`
  * is set if this host could not run the task, in which case the reply should wait briefly for the worker's result.
  * @param id The id of the recorded job. It is absent when a suggested correction is being tested.
- * @throws EtcdOpsError as `checkedTask` does, and the store's error if the members cannot be read.
+ * @throws EtcdOpsError The errors of `checkedTask`, and the store's error if the members cannot be read from the backups.
  */
 export async function preflightRestore(
   request: RestoreRequest,
@@ -52,7 +58,7 @@ export async function preflightRestore(
   let task = await checkedTask(request, host, undefined, id);
   let hasMembers = !needsRecordedMembers(request);
   let warnings: string[] = [];
-  // Only a restorer of the task's pool sees the target directories.
+  // Only a restorer of the task's pool can check the target directories.
   const isHere = task.pool === settings.restorePool;
   const ended = new AbortController();
   const signal = AbortSignal.any([stop, ended.signal]);
@@ -71,8 +77,8 @@ export async function preflightRestore(
   };
   const plan = async (): Promise<void> => {
     if (hasMembers) await checkTargets();
-    // A requested revision or deletion may so far exist only in NATS, so planning must wait for its upload. For other targets, the worker
-    // can wait instead.
+    // A requested revision or deletion may so far exist only in NATS, so planning must wait for its upload. For the latest state or a time,
+    // planning waits only briefly, because the worker waits for the upload later.
     const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
     await using planned = await planRequestedMoment(request, { ...host, identitiesAtHand }, { signal, flushMs });
     if (!hasMembers) {
@@ -128,8 +134,8 @@ export async function preflightRestore(
 }
 
 /**
- * Returns the warnings for the first reply. Missing changes are left to the worker, which waits longer for their upload. The worker's
- * result also contains the note about the raft term.
+ * Returns the warnings for the first reply. It omits the warning about changes that are not uploaded yet, because the worker waits longer
+ * for their upload. It also omits the note about the raft term, which the worker's result contains.
  */
 function settled(warnings: readonly Warning[]): string[] {
   return warnings

@@ -53,8 +53,8 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
 type Stored = readonly (LastDone | undefined)[];
 
 /**
- * Returns how much newer the last backup is than the last copy. A copy includes everything that was uploaded before its scheduled time,
- * `tick`.
+ * Returns how much newer the last backup is than the last copy to the secondary store. A copy task includes everything that was uploaded
+ * before the task's scheduled time (`tick`).
  */
 function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefined {
   if (copy?.tick === undefined) return undefined;

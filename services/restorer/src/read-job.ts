@@ -88,7 +88,7 @@ async function readTask(
   ]);
   const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
   if (queued?.id !== id) {
-    // The task may have finished between the two reads.
+    // Read the result again, because the task may have finished after the first read.
     const late = await readEnd(bus, job, kind, signal);
     return late === undefined ? { ...pending, state: 'unknown', attempts: 0 } : { ...base, ...known, ...late };
   }
@@ -143,12 +143,12 @@ async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal)
   const entry = await findResult(bus, wanted);
   if (entry !== undefined) {
     const { ok, attempt, finishedAt, summary, failure, worker } = entry;
-    // A worker is named `host/pid`.
+    // Extract the host from the worker's name, which has the form `host/pid`.
     const host = worker.replace(/\/\d+$/, '');
     const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
-  // Tasks that changed nothing leave no entry in the task history.
+  // Fall back to the record of the last task, because a task that changed nothing leaves no entry in the task history.
   const last = (await lastDone(bus).get(lastDoneKey(kind, cluster)))?.value;
   return last?.taskId === id ? endOfLast(last) : undefined;
 }

@@ -38,7 +38,10 @@ import { failuresOfReplicas } from './verify-replicas.ts';
 type ClusterStatus = StatusAnswer['clusters'][number];
 type Done = readonly (readonly [string, LastDone | undefined])[];
 
-/** The task kinds whose failed attempts are shown. A cluster has at most one queued task of each, so the record needs no task id. */
+/**
+ * The task kinds whose failed attempts are shown. A cluster has at most one queued task of each kind, so the record of attempts can be read
+ * without a task id.
+ */
 const COUNTED_KINDS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
 const UNSCHEDULED_FAILURE_MS = 3_600_000;
 
@@ -152,8 +155,8 @@ export function schedulesOf({
 }
 
 /**
- * Returns the failures that still apply, newest first. A disabled kind of task can never succeed again, so its failure expires at a restart
- * or after an hour. The same applies to a task that failed while its cluster was being removed.
+ * Returns the failures that still apply, newest first. If a kind of task has been disabled, no later success can clear its failure, so that
+ * failure expires at a restart or after an hour. A failure also expires in this way if it happened while the cluster was being removed.
  */
 export function standing(
   spec: ClusterSpec,
@@ -177,7 +180,7 @@ export function standing(
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-/** Returns the last failure of the capture, unless it is running again. */
+/** Returns the last failure of capturing changes from etcd, unless capture is running again. */
 export function captureFailure(owner: Owner | undefined): StandingFailure[] {
   const capture = owner?.capture;
   return capture?.failure === undefined || capture.watching ? [] : [{ of: 'capture', ...capture.failure }];

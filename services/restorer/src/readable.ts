@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 
-/** Awaits a read from NATS. A missing stream or an unreadable document gives undefined, so that it cannot fail a status request. */
+/** Awaits a read from NATS. Returns undefined for a missing stream or an unreadable document, so that neither can fail a status request. */
 export async function readable<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;

@@ -7,13 +7,13 @@ import { restoreFlagWords, shellLine, commandPrefix, withCommandPrefix } from '@
 import type { TaskPlan } from './restore-plan.ts';
 
 /**
- * Host names that cannot be used in the command. On the user's machine, a local address would reach a different etcd, and ssh would parse a
- * leading dash as an option.
+ * Matches host names that cannot be used in the `recover cluster` command. On the user's machine, a local address would point to a
+ * different etcd, and ssh would parse a leading dash as an option.
  */
 const UNUSABLE_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|::1?|-.*|)$/;
 const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
 
-/** What a command on the restorer's machine needs to read the same backups. */
+/** The settings that a command on the restorer's machine needs to read the same backups as the restorer. */
 export interface RestorerAccess {
   spec: ClusterSpec;
   identityFiles: readonly string[];
@@ -53,7 +53,8 @@ export function recoverStep(
   ];
   const { shell = '' } = access;
   const compose = COMPOSE_SHELL.exec(shell)?.[1];
-  // The container of a restorer has no SSH keys. The service `cli` has the same volumes and environment variables.
+  // Under Compose, run the command in the service `cli`, because a restorer's container has no SSH keys. `cli` has the same volumes and
+  // environment variables as the restorer.
   const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
   const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
   const place = compose === undefined ? "with the restorer's environment variables" : "in the fleet's directory";
@@ -72,7 +73,8 @@ export function recoverStep(
 function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
   // `recover cluster` always applies these three options, so they are omitted.
   const { safeBump: _, markCompacted: __, clearAlarms: ___, ...changes } = pickChanges(task);
-  // Two full snapshots of the same revision may have different users and leases.
+  // Name the exact full snapshot if no deltas were applied, because two full snapshots of the same revision may have different users and
+  // leases.
   const isFull = task.to.kind === 'snapshot' && deltas.length === 0;
   return restoreFlagWords({
     cluster: task.cluster,
@@ -85,8 +87,8 @@ function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: Res
 }
 
 /**
- * Returns the flags that select the store. They are explicit, because the user may not have permission to look up the store in NATS. On a
- * second machine, no user has that permission.
+ * Returns the flags that select the store. The command needs these flags because the user may not have permission to look up the store in
+ * NATS. On a second machine, no user has that permission.
  */
 function backupWords({ destination }: RestoreTask, { spec, identityFiles }: RestorerAccess): string[] {
   const identityFile = [...identityFiles, spec.identityFile ?? []].flat();
@@ -94,8 +96,8 @@ function backupWords({ destination }: RestoreTask, { spec, identityFiles }: Rest
 }
 
 /**
- * Returns the login flags. The final comparison needs the role root, as full snapshots do. If no user is configured, the certificate's name
- * has that role.
+ * Returns the flags for authenticating to etcd. The final comparison of the members needs the role root, as full snapshots do. If no user
+ * is configured, the name in the client certificate has that role.
  */
 function loginWords({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): string[] {
   return restoreFlagWords(

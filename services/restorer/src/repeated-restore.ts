@@ -5,8 +5,8 @@ import { isAccepted } from './read-job.ts';
 import { usage } from './request-errors.ts';
 
 /**
- * Returns a digest that identifies a request. The value of `time` is omitted, because `10 minutes ago` is a different time in each
- * repetition.
+ * Returns a digest that identifies a request. The value of `time` is omitted, because `10 minutes ago` resolves to a different time
+ * whenever the request is repeated.
  */
 export function digestOfRequest({ wait: _wait, startWithin: _startWithin, time, ...fields }: RestoreRequest): string {
   const sorted = Object.entries(fields).toSorted(([left], [right]) => (left < right ? -1 : 1));

@@ -8,7 +8,7 @@ import { parseList } from '@etcd-ops/texts/parse';
 import { usage } from './request-errors.ts';
 import { refused } from './restore-roots.ts';
 
-/** These are etcd's own defaults. */
+/** The default values of etcd's own flags. */
 const DEFAULT_CLUSTER = 'default=http://localhost:2380';
 const DEFAULT_TOKEN = 'etcd-cluster';
 const ID_CHARACTERS = 8;
@@ -38,7 +38,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   if (request.allMembers !== true) {
     return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
   }
-  // Hash a client-chosen id, because such ids may share their first characters, as version 7 UUIDs do.
+  // Hash a client-chosen id, because only the first characters are used, and different ids may begin alike, as version 7 UUIDs do.
   const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
   const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
@@ -56,8 +56,8 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
     ...known,
     ...(request.dataDir === undefined && root !== undefined && { defaultRoot: root }),
     dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
-    // The cluster id is derived from the token and the members. With the old id, an old member that is still running would join the
-    // restored cluster.
+    // Use a new token by default, because etcd derives the cluster id from the token and the members. With the old cluster id, an old
+    // member that is still running would join the restored cluster.
     token: token ?? `restored-${shortId}`,
     startFiles: request.startFiles ?? placeFor(dataDir, 'start', true),
   };
@@ -118,7 +118,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
         zh: '有多个成员时，请在 name 或 dataDirs 中说明目录属于哪个成员，或给出 allMembers',
       });
     }
-    // A request that uses only the fields of etcd-ops 0.5 and earlier gets its path exactly as written.
+    // Keep the path exactly as written if the request uses only the fields of etcd-ops 0.5 and earlier.
     if (walDir === undefined && peerUrls === undefined) return [{ member: names[0]!, dataDir }];
   }
   const relative = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));

@@ -4,9 +4,10 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from './accept-request.ts';
 
 /**
- * Refuses to create a pin while another daemon uses the repository instead of these services. The repository's revisions then belong to
- * another cluster, so a pin would keep none of this cluster's data, and would change the other cluster's retention. The check uses the
- * writer records, because the last capture error changes when etcd is stopped for a restore.
+ * Refuses to create a pin while another daemon, and not these services, writes to the repository. The repository's revisions then belong to
+ * another cluster. A pin would keep none of this cluster's data, and would change what the other cluster's retention deletes. The check
+ * reads the repository's writer records. It cannot use the last capture error, because that error changes when etcd is stopped for a
+ * restore.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., BUS_..., CANCELLED.
  */
 export async function requireOwnRepository(
@@ -19,8 +20,9 @@ export async function requireOwnRepository(
   const [rival] = await otherWriters(store, { cluster, writer: await fleetId(bus), nowMs: Date.now(), signal });
   if (rival === undefined) return;
   const { capture } = (await owners(bus).get(clusterKey(cluster)))?.value ?? {};
-  // Two cases need no check. Restorers without a watcher only serve the backups of another installation. A second daemon can watch an idle
-  // cluster without a writer record of its own, as long as the backups contain the cluster's revision.
+  // Skip the check in two cases. If there is no watcher, the restorers only serve the backups of another installation. If the watcher is
+  // running, a missing writer record is no problem, because a second daemon can watch an idle cluster without such a record as long as the
+  // backups contain the cluster's revision.
   if (capture === undefined || capture.watching) return;
   const { host } = rival.record;
   throw new EtcdOpsError('REPOSITORY_IN_USE', {

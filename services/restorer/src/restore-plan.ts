@@ -52,7 +52,10 @@ export interface TaskPlan {
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
-/** Returns the note about clients with stale watches. It is a separate field, as in the JSON output of `etcd-ops restore`. */
+/**
+ * Returns the note about clients whose watches are outdated after the restore. The note is a separate field, as in the JSON output of
+ * `etcd-ops restore`.
+ */
 export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
   const warning = staleWatchesWarning(planned, asFields);
   return warning === undefined ? {} : { staleWatches: warning.text };
@@ -66,7 +69,7 @@ export async function planMoment(
 ): Promise<PlannedRestore> {
   // A safe bump depends on the highest revision, so all captured changes must be uploaded, whichever point in time is restored.
   const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
-  // Flushing does not help for a secondary store, which receives new deltas only with its next copy.
+  // Do not wait for the upload when reading a secondary store, which receives new deltas only with the next copy task.
   const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;
   const inventory = await readInventory(store, wanted.cluster, { signal: context.signal });
   return await planClusterRestore(wanted, {
@@ -109,7 +112,7 @@ export async function planTask(
 }
 
 /**
- * Refuses a task whose target files or directories already hold data. It needs no store.
+ * Refuses a task whose target files or directories already hold data. This check does not access the store.
  * @throws EtcdOpsError TARGET_OCCUPIED
  */
 export async function refuseTakenTargets(task: RestoreTask): Promise<void> {

@@ -23,10 +23,11 @@ import { targetOfRequest } from './restore-request.ts';
 const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
 
 /**
- * The job of a restore request, from its arrival until its task is queued. Without this record, `etcdops.job` would answer with an older
- * restore while the request is being planned, and after it was refused.
+ * Records the job of a restore request, from the request's arrival until its task is queued. Without this record, `etcdops.job` would
+ * report an older restore while the request is being planned, and after it was refused.
  *
- * Two restorers may plan the same id at once. So the record is written by compare-and-set, and only a queued task overwrites it.
+ * Two restorers may plan a request with the same id at once. The record is therefore written by compare-and-set, and is overwritten
+ * unconditionally only once a task is queued.
  */
 export class RestoreRecord {
   readonly #context: ServiceContext;

@@ -9,7 +9,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 export interface PlaceBelowRoot {
   /** The real path of the root. */
   root: string;
-  /** The real path of the target, as far as it exists. */
+  /** The path of the target, with symbolic links resolved in the part that already exists. */
   path: string;
 }
 
@@ -51,8 +51,8 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
 }
 
 /**
- * Moves a task's default directory below one of this worker's restore roots. The restorer that accepted the request knew only its own
- * roots.
+ * Moves a task's default target directory below one of this worker's restore roots. The restorer that accepted the request could not do
+ * that, because it knew only its own roots.
  */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;

@@ -36,15 +36,15 @@ export interface RestoreTaskOptions {
   roots: readonly string[];
   /** How long the restored files are kept. If it is absent or 0, they never expire. */
   expiryMs?: number;
-  /** Opens the backups, and is called only if the restore has not been done yet. Without `access`, the reply has no `steps`. */
+  /** Opens the backups. It is called only if the restore has not been done yet. If the result has no `access`, the reply has no `steps`. */
   openSource: () => Promise<RestoreSource & { access?: RestorerAccess }>;
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
 /**
- * Restores into the directories that the task names. They must be below `roots`, which is checked again here: the task may not come from a
- * checked request, and a symlink may have changed since. A receipt with the task's id and result is written with the data, so that a
- * redelivered task can report that result.
+ * Restores into the directories that the task names. They must be below `roots`. That is checked again here, because the task may not come
+ * from a checked request, and a symlink may have changed since the first check. A receipt file with the task's id and result is written
+ * with the data, so that a redelivered task can report that result.
  */
 export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome> {
   const { roots, openSource } = options;

@@ -16,8 +16,8 @@ const summarySchema = z.object({
 });
 
 /**
- * Determines from the watcher's report whether a cluster is running. It is `down` only if every member refuses connections, which shows
- * that the hosts are reachable and run no etcd. After a timeout or a routing error, the cluster may still be serving other clients.
+ * Determines from the watcher's report whether a cluster is running. The cluster is `down` only if every member refuses connections, which
+ * shows that the hosts are reachable and run no etcd. After a timeout or a routing error, the cluster may still be serving other clients.
  */
 export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number): 'running' | 'down' | 'unknown' {
   if (capture === undefined) return 'unknown';
@@ -32,7 +32,8 @@ export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number
 
 /**
  * Adds a warning to a finished restore that is meant to replace a cluster, unless that cluster is down. The warning goes at the start of
- * `next` and `warnings`. The cluster's state is checked for each reply, because a job can be read for a week.
+ * `next` and `warnings`. The cluster's state is checked again for each reply, because a job can be read for a week, and the state may
+ * change in that time.
  * @returns The job, and the text of the warning if there is one.
  */
 export async function warnOfRunningCluster<Job extends Pick<JobAnswer, 'state' | 'summary'>>(

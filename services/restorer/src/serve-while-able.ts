@@ -4,8 +4,8 @@ import type { Clock } from '@etcd-ops/service-kit';
 const STEP_MS = 1_000;
 
 /**
- * Serves requests, except while this restorer is missing a file that another restorer has. NATS delivers each request to a random
- * subscriber, and unlike a task, a request cannot be returned to the queue.
+ * Serves requests, but unsubscribes while this restorer is missing a file that another restorer has. NATS delivers each request to a random
+ * subscriber, and a restorer cannot pass a request on to another restorer as it can with a task.
  */
 export async function serveWhileAble(
   { peers, clock }: { peers?: { standsBack: boolean } | undefined; clock: Clock },

@@ -64,8 +64,8 @@ const CHECK_MS_MAX = 30 * 60_000;
 /**
  * Returns the boot test, which starts a real etcd on a test restore and runs the user's check command against it. Returns undefined if no
  * etcd is installed. The command's output is discarded, because it may contain values from the backups.
- * @throws EtcdOpsError BINARY_MISSING if an etcd or a check is configured but no etcd can be run, because the check must not appear to
- * pass.
+ * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. Skipping the check would
+ * make it appear to pass.
  */
 function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
   const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
@@ -84,7 +84,10 @@ function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehe
 /** A cached point in time is deleted if it has not been read for this long. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
-/** Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas. */
+/**
+ * Creates the restorer service. It answers requests over NATS, restores into directories below its restore roots, verifies repositories and
+ * merges deltas.
+ */
 export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
   const check = (spec: ClusterSpec): Promise<boolean> => checkIdentities(spec, context, settings);
   const needs = { service: 'restorer', stores: 'first', encrypts: true, check } as const;
@@ -103,7 +106,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
   return {
     name: 'restorer',
     async run(signal) {
-      // The /tmp of a container is too small for a database.
+      // Use the configured temporary directory, because the /tmp of a container is too small for a database.
       const folder = (): string => scratchRootOf(context, settings);
       using _place = useTemporaryFolder({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
       using memory = new ProgressMemory(context.ops);
@@ -121,8 +124,8 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
         description: 'Restores, snapshots and status of the managed clusters',
         endpoints: createApi(context, settings, { memory, identitiesAtHand, readFleet }),
       });
-      // Subjects that later versions added are separate NATS services. Older NATS permissions deny those subjects, and one denied subject
-      // stops its whole service.
+      // Serve the subjects that later versions added as separate NATS services. Older NATS permissions deny those subjects, and one denied
+      // subject stops the whole NATS service to which it belongs.
       await using _cancel = await serve(host, {
         name: 'etcdops-cancel',
         description: 'Cancels jobs',
@@ -170,7 +173,7 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
       version: etcdOpsVersion(),
       onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
     });
-  // This may be the only restorer whose credentials allow writing to etcd.
+  // Keep serving the endpoints that write to etcd, because this may be the only restorer with the credentials for that.
   const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
   return writes ? start() : serveWhileAble(host.context, start);
 }
@@ -206,7 +209,7 @@ function readsApi(
   return [...createReadsApi(reads), ...writing];
 }
 
-/** Returns undefined if the settings disable reads. */
+/** Creates the sessions for reading backups over NATS. Returns undefined if the settings disable such reads. */
 function openReads(context: ServiceContext, settings: RestorerSettings): ReadSessions | undefined {
   const { readConcurrencyMax: concurrencyMax } = settings;
   if (concurrencyMax === 0) return undefined;

@@ -2,7 +2,7 @@ import { concurrencySetting, integerSetting, listSetting } from '@etcd-ops/servi
 import { composeCall } from '@etcd-ops/texts';
 import { z } from 'zod';
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/** The shared description of the concurrency settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
   'Maximum number of restores, of verifications and of merges that run at the same time. Each verification may need temporary disk space for a test restore. For the defaults, see docs/operations/scheduling.md.';
 

@@ -1,8 +1,8 @@
 import { WAIT_RECORD_MS, type Attempt, type StandingFailure } from '@etcd-ops/bus';
 
 /**
- * The record of a waiting task is ignored after this time, because workers of etcd-ops 0.5 do not delete it. The limit allows for clock
- * skew.
+ * The age after which the record of a waiting task is ignored. Workers of etcd-ops 0.5 do not delete such records. The limit is generous,
+ * to allow for clock skew.
  */
 const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 

@@ -13,7 +13,10 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import { isPending, readJob } from './read-job.ts';
 import type { RestorerSettings } from './settings.ts';
 
-/** Interval between checks of the queue. The task of a killed worker stays queued for 30 s by default, so no such task is missed. */
+/**
+ * The interval between checks of the restore queue. The task of a killed worker stays queued for 30 s by default, so at least one check
+ * sees every such task.
+ */
 const IDLE_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 2_000;
 const QUEUED_MAX = 64;
@@ -73,7 +76,7 @@ async function hasEnded(id: string, context: ServiceContext, signal: AbortSignal
   try {
     return !isPending(await readJob(id, context, { of: () => undefined }, signal));
   } catch (error) {
-    // The job has expired, or NATS has lost its data.
+    // A job that cannot be found has ended. Either its record has expired, or NATS has lost its data.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return true;
     throw error;
   }
@@ -84,7 +87,7 @@ async function remove({ work, request }: KilledRestore, roots: readonly string[]
   await withPinnedTargets([{ member: '', dataDir }], roots, ([pinned]) =>
     removeKilledRestore({ work: join(pinned!.dataDir, basename(work)), request }),
   );
-  // Other empty directories may have been prepared by the user.
+  // Remove the empty parent directory only if the restorer generated its name. The user may have prepared other empty directories.
   if (!DEFAULT_FOLDER.test(dirname(dataDir))) return;
   for (const folder of [dataDir, dirname(dataDir)]) await rmdir(folder).catch(() => undefined);
 }

@@ -14,8 +14,8 @@ const ALLOW_WRITES = {
 };
 
 /**
- * Replies with an explanation on the subjects that the settings disable. NATS' own "no responders" error would suggest that the fleet is
- * down.
+ * Replies with an explanation to requests on the subjects that the settings disable. Clients would otherwise get the NATS error "no
+ * responders", which suggests that the fleet is down.
  */
 export function explainSwitchedOff({ ops, secrets }: ServiceContext, settings: RestorerSettings): Disposable {
   const refusals = new DisposableStack();

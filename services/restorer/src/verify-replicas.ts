@@ -37,7 +37,7 @@ export async function verifyReplicas(
       const target = await openStore(store);
       const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
       const logger = options.logger.child({ destination });
-      // The metrics describe only the primary store.
+      // Pass no metrics, because the metrics describe only the primary store.
       const there = { ...options, store: target, logger, metrics: undefined, rehearse: undefined };
       return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, there));
     });
@@ -53,7 +53,8 @@ export async function verifyReplicas(
 function resultOf(destination: string, found: EtcdOpsError | Record<string, unknown> | undefined): Results[string] {
   if (found === undefined) return { verdict: 'unknown' };
   if (found instanceof EtcdOpsError) {
-    // The copy task already reports an outage or a conflicting source, and stops reporting it as soon as it is resolved.
+    // Leave these errors to the copy task. It already reports an outage, or an off-site copy that belongs to another source store, and
+    // clears the report as soon as the problem is resolved.
     const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
     return { verdict: 'unknown', ...(!isOfCopy && { failure: failureOf(found) }) };
   }

@@ -62,7 +62,8 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     worker: `${hostname()}-${process.pid}`,
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
     onFinding: ({ id, kind, what, why, remedy }) => {
-      // The decryption key may deliberately be kept elsewhere. The problem `nothing-proven` is reported if that becomes a risk.
+      // Backups that cannot be decrypted only get a note, because the key may deliberately be kept elsewhere. If that becomes a risk, the
+      // problem `nothing-proven` is reported.
       const isNote = kind === 'note' || (id === 'unreadable' && identities === undefined);
       if (id === 'not-rehearsed') {
         logger.warn({ cluster, why, remedy }, 'The proof skipped its test etcd for lack of memory');
@@ -99,8 +100,8 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
 
 /**
  * Decides whether to upload the record of a test restore. An attempt without the decryption key (`isUnreadable`) is recorded only rarely,
- * and never for a full snapshot that already has a real result. Readers use the newest records, so the attempt would hide the result from a
- * host that has the key.
+ * and never for a full snapshot that already has a real result. Readers use the newest record, so recording the attempt would hide the
+ * result that a host with the key has uploaded.
  */
 async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;

@@ -10,7 +10,10 @@ import { createJitter } from './kind-ticks.ts';
  */
 const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
 
-/** Catches up on the missed and failed tasks of one cluster. Its jobs share one timer, because a fleet has thousands of jobs. */
+/**
+ * Catches up on the missed and failed tasks of one cluster. The cluster's recurring jobs share one timer, because a fleet has thousands of
+ * jobs.
+ */
 export class CatchUpLoop {
   readonly #options: ClusterScheduleOptions;
   readonly #all: CatchUp[] = [];
@@ -38,8 +41,9 @@ export class CatchUpLoop {
 }
 
 /**
- * Compares the last task of a job with its schedule after each disruption, and dispatches what is missing. A disruption is anything that
- * may have cost a task, such as a lost connection to NATS or a failed task. A tick is a scheduled time.
+ * Catches up on one recurring job. After each disruption, it compares the job's last task with the schedule, and requests the missing task.
+ * A disruption is any event by which a task may have been lost, such as a lost connection to NATS or a failed task. A tick is a scheduled
+ * time.
  */
 class CatchUp {
   readonly #job: RecurringJob;
@@ -48,7 +52,10 @@ class CatchUp {
   #ownDisruptions = 0;
   /** The count of disruptions when the job was last found up to date. */
   #reconciledDisruptions: number | undefined;
-  /** The consecutive failures, for the backoff. A restart or a changed spec resets them, because either may have fixed the cause. */
+  /**
+   * The consecutive failures, from which the backoff is computed. A restart or a changed spec resets the count, because either may have
+   * fixed the cause.
+   */
   #failures: { count: number; lastId: string } | undefined;
 
   constructor(job: RecurringJob, options: ClusterScheduleOptions) {
@@ -76,7 +83,7 @@ class CatchUp {
   async #dispatchMissing(): Promise<'up-to-date' | 'behind'> {
     const { kind, destination, schedule, coveredUntilMs, hasWork, isOutdated } = this.#job;
     const { spec, port, clock, managedUntilMs = 0 } = this.#options;
-    // A task leaves the queue only after its record is written, and may still fail until then.
+    // Check again later while a task is queued. A task leaves the queue only after its result is recorded, and may still fail until then.
     if (await port.isQueued(kind, spec.name, destination)) return 'behind';
     const last = await port.lastDone(kind, spec.name, destination);
     if (last?.ok === false) {
@@ -118,7 +125,10 @@ class CatchUp {
   }
 }
 
-/** Returns a tick that is the same on all schedulers. It is later than the last finished tick, because workers skip older ticks. */
+/**
+ * Returns the scheduled time (tick) for a repeated task. All schedulers compute the same value. It is later than the tick of the last
+ * finished task, because workers skip older ticks.
+ */
 function tickAfter({ finishedAt, tick }: LastDone): number {
   return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);
 }

@@ -3,11 +3,14 @@ import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 import { numberOf, recordOf } from './result-facts.ts';
 
 /**
- * The prefix of the task id of an interim full snapshot, which is made only to shorten a long chain. A task result does not include its
- * request, so only the id marks it as interim.
+ * The prefix of the task id of an interim full snapshot, which is a snapshot that is made only to shorten a long chain. A task's result
+ * does not include the request, so only this prefix shows that the snapshot is interim.
  */
 export const INTERIM_TASK_NAME = 'interim';
-/** How many recent deltas are kept. Deltas that are stored while a merge builds a new base belong to the chain of that base. */
+/**
+ * How many recent deltas are remembered. Deltas that are uploaded while a restorer merges an interim full snapshot must be counted in the
+ * chain of that new snapshot.
+ */
 const RECENT_MAX = 32;
 
 interface StoredDeltas {
@@ -29,7 +32,7 @@ export interface Growth {
   revision: number;
   /** The uncompressed sizes of the base and its deltas. They determine how long a restore takes. */
   plain: ChainGrowth;
-  /** The stored sizes since the newest full snapshot that is not interim. */
+  /** The sizes in the store, counted from the newest full snapshot that is not an interim snapshot. */
   stored: ChainGrowth;
   /** Whether a restorer was asked to merge this chain into an interim full snapshot, and did not make one. */
   isMergeRefused: boolean;
@@ -43,10 +46,10 @@ export type DueBase =
 /**
  * Returns the task that gives a long chain a new full snapshot, if one is due.
  * - Once the uncompressed deltas are larger than the full snapshot, a restore takes twice as long, and an interim full snapshot is due. A
- *   restorer merges it from the backups. It is taken from etcd only if merging is impossible, or has not happened before the deltas double
- *   again.
- * - Once the stored deltas are also larger than the stored full snapshot, a regular full snapshot is due, which lets retention remove older
- *   backups.
+ *   restorer merges that snapshot from the backups. It is taken from etcd instead if merging is impossible, or if the deltas have doubled
+ *   again without a merge.
+ * - Once the deltas are also larger than the full snapshot in their stored size, a regular full snapshot is due. A regular snapshot lets
+ *   retention remove older backups.
  */
 export function dueBase(
   { plain, stored, isMergeRefused }: Growth,
@@ -76,12 +79,12 @@ export class ChainGrowths {
     } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
       const base = recordOf(summary['base']);
       if (base['key'] === undefined) growth.isMergeRefused = true;
-      // The merged base is ignored if a newer full snapshot was uploaded in the meantime.
+      // Ignore the merged snapshot if a newer full snapshot was uploaded in the meantime.
       else if (revisionIn(base) >= growth.baseRevision) this.#begin(result, base, true);
     }
   }
 
-  /** Returns undefined for a cluster without a full snapshot in the task history. */
+  /** Returns the size of a cluster's newest chain, or undefined if the task history has no full snapshot of the cluster. */
   of(cluster: string): Readonly<Growth> | undefined {
     return this.#growths.get(cluster);
   }
@@ -109,8 +112,8 @@ export class ChainGrowths {
       isMergeRefused: false,
       recent: [],
     };
-    // A full snapshot from etcd inherits no deltas, because it may begin a new timeline. Deltas with higher revisions then belong to the
-    // old timeline.
+    // Carry over later deltas only for a merged snapshot. A full snapshot from etcd may begin a new timeline, and deltas with higher
+    // revisions would then belong to the old timeline.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);

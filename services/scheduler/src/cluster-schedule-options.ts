@@ -23,6 +23,9 @@ export interface ClusterScheduleOptions {
   fleetSize: () => number;
   /** Counts lost connections to NATS, failed tasks of this cluster, and changes of its recipients. An increase triggers a catch-up. */
   disruptions: () => number;
-  /** When the schedule of the cluster's previous spec stopped. Earlier ticks do not count as missed. Undefined for the first spec. */
+  /**
+   * When the schedule of the cluster's previous spec stopped, or undefined for the first spec. Scheduled times before this time are not
+   * treated as missed.
+   */
   managedUntilMs: number | undefined;
 }

@@ -9,7 +9,10 @@ import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.
 import { CatchUpLoop } from './catch-up.ts';
 import { ticks } from './ticks.ts';
 
-/** Each cluster of the fleet adds this much to the poll interval of event streams. The interval never exceeds the delta period. */
+/**
+ * The time that each cluster of the fleet adds to the interval at which event streams are polled. The interval never exceeds the delta
+ * period.
+ */
 const POLL_SPACING_MS = 10;
 
 /** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
@@ -32,7 +35,7 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
       await loop();
     } catch (error) {
       if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) return;
-      // An invalid schedule must not stop the others; the next spec may correct it.
+      // Only log an invalid schedule, so that the cluster's other schedules keep running. A later spec may correct it.
       if (isEtcdOpsError(error, 'CONFIG_INVALID')) {
         return options.logger.error({ error }, 'A schedule is invalid');
       }
@@ -56,7 +59,10 @@ async function runJob(job: RecurringJob, catchUps: CatchUpLoop, options: Cluster
   }
 }
 
-/** Dispatches the task for one scheduled time (tick). Returns false if it may still be needed, so that the catch-up loop checks. */
+/**
+ * Requests the task for one scheduled time (tick). Returns false if the task was not queued but may still be needed, so that the catch-up
+ * loop checks again.
+ */
 async function serveTick(job: RecurringJob, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
   try {
     if ((await job.hasWork?.()) === false) return true;
@@ -77,7 +83,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;
   if (deltaPeriodMs === 0) return;
   const period = periodSchedule(deltaPeriodMs);
-  // A delta task may fail after it has stored its rows. An idle cluster gets no further delta, so only a retry clears the failure.
+  // Retry failed delta tasks. A delta task may fail even after its upload, and an idle cluster gets no further delta that would clear the
+  // failure.
   catchUps.add({ kind: 'delta', schedule: period });
   // The interval is computed for each poll, because the fleet grows as its clusters are registered.
   const pollMs = (): number =>
@@ -96,7 +103,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
     delayMs: jitter,
     mayRepeat: true,
   })) {
-    // The clock may have been set back.
+    // Move the start of the period back if the clock has been set back.
     afterMs = Math.min(afterMs, pollAtMs);
     const isRepeatedTime = pollAtMs <= highestMs;
     highestMs = Math.max(highestMs, pollAtMs);
@@ -106,7 +113,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
-      // Messages after the last requested sequence are always new. The uploader's position must be read only if the stream has not grown.
+      // If the stream has grown since the last request, there are certainly new events. Only otherwise must the uploader's position be
+      // read.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
       if (failing) logger.info('The state of the event stream is readable again');
@@ -122,14 +130,14 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      // The tick is not used as the id after the clock was set back, because the queue would drop it as a duplicate.
+      // After the clock was set back, the scheduled time is not used as the task id. The queue would drop a repeated id as a duplicate.
       await dispatcher.dispatch(
         { ...order, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
         signal,
       );
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-      // An outage is logged once, not every second; the tick stays due.
+      // Log an outage once, and not every second. The delta stays due until the stream can be read again.
       if (!failing) {
         logger.warn({ error }, 'Could not read the state of the event stream; no deltas are scheduled meanwhile');
       }
@@ -145,7 +153,7 @@ async function scheduleDefragmentations(options: ClusterScheduleOptions): Promis
   const afterMs = options.managedUntilMs ?? clock.now();
   const lateMsMax = (spec.defrag.windowMs ?? DISPATCH_DEADLINE_MS_MAX) + settings.schedulerJitterMsMax;
   for await (const tickMs of kindTicks('defrag', schedule, afterMs, options)) {
-    // A suspended process wakes up after the tick, when the maintenance window may be over.
+    // Skip a defragmentation that is too late. A suspended process may wake up after the maintenance window is over.
     if (clock.now() - tickMs <= lateMsMax) await dispatchTick({ kind: 'defrag', schedule }, tickMs, options);
   }
 }

@@ -34,8 +34,9 @@ export interface ChainGrowth {
 }
 
 /**
- * Returns whether a chain of deltas needs a new full snapshot, because a long chain slows restores down. Both limits must be exceeded, so
- * that neither a small busy cluster nor a large quiet cluster gets full snapshots too often.
+ * Returns whether a chain of deltas needs a new full snapshot, because a long chain slows restores down. The deltas must exceed both the
+ * absolute limit and the limit relative to the snapshot's size. With only one limit, a small busy cluster or a large quiet cluster would
+ * get full snapshots too often.
  */
 export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: number; deltaRatio: number }): boolean {
   if (growth.fullBytes === undefined) return false;
@@ -43,8 +44,8 @@ export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: num
 }
 
 /**
- * Returns whether a full snapshot differs from the previous full snapshot plus its deltas. One more full snapshot then shows which of the
- * two is wrong.
+ * Returns whether a new full snapshot differs from the previous full snapshot plus its deltas. Another full snapshot is then needed, to
+ * show whether the new snapshot or the deltas are wrong.
  */
 export function needsTiebreaker({ kind, ok, cause, summary }: TaskResult): boolean {
   if (kind !== 'full' || !ok || cause === 'proof') return false;
@@ -55,7 +56,10 @@ export function needsTiebreaker({ kind, ok, cause, summary }: TaskResult): boole
 const FIRST_PAUSE_MS = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;
-/** These errors fail a task at its first request, so a retry is cheap. Others may come after a whole snapshot was transferred. */
+/**
+ * The errors that fail a task at its first request, so that a retry is cheap. Other errors may occur only after a whole snapshot was
+ * transferred.
+ */
 const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_UNREACHABLE',
   'ETCD_TIMEOUT',
@@ -72,12 +76,16 @@ function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number
   return backoffMs(count, { firstMs: FIRST_PAUSE_MS, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
 }
 
-/** The time allowed for a rollout. An upgrade replaces schedulers and workers together, and an old worker must not get the retried task. */
+/**
+ * The time allowed for a rolling upgrade. An upgrade replaces schedulers and workers together, and the retried task must not go to a worker
+ * that is still old.
+ */
 const ROLLOUT_MS = 60_000;
 
 /**
- * Returns when a failed task is requested again. A task that exceeds a pod's resource limit keeps failing until the database shrinks or the
- * limit is raised. The chart restarts the schedulers when the limit changes, so `startMs` is then later than the failure.
+ * Returns when a failed task is requested again. A task that exceeded a pod's resource limit is a special case, because it keeps failing
+ * until the database shrinks or the limit is raised. The Helm chart restarts the schedulers when the limit changes. So if the scheduler's
+ * start (`startMs`) is later than the failure, the limit may have been raised.
  */
 export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
   const failedMs = Date.parse(failed.finishedAt);
@@ -89,14 +97,15 @@ export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, co
 export interface GcState {
   lastFullMs: number | undefined;
   lastGcMs: number | undefined;
-  /** See `leavesWork`. */
+  /** Whether the last run left objects for a later run. See `leavesWork`. */
   leftWork?: boolean;
 }
 
 /**
  * Returns whether a garbage collection is due. It is due after each new full snapshot, because only a full snapshot makes older objects
  * obsolete. It also runs every `sweepEveryMs`, to remove leftovers of interrupted uploads. Objects that the last run could not delete are
- * retried after `retryAfterMs`. Otherwise a reader that runs after every full snapshot would block their deletion for ever.
+ * retried after `retryAfterMs`. Without that retry, a job that reads the backups after every full snapshot would block their deletion for
+ * ever.
  */
 export function gcIsDue(
   state: GcState,
@@ -116,13 +125,16 @@ export interface CopyState {
   lastCopy: LastDone | undefined;
 }
 
-/** Maximum clock skew between hosts. An object that was uploaded less than this time before a copy may be missing from that copy. */
+/**
+ * The maximum clock skew between hosts. An object that was uploaded less than this time before a copy task may have been missed by that
+ * task.
+ */
 const CLOCK_SKEW_MS = 30_000;
 
 /**
- * Returns whether a copy to a secondary store is due. It is due when the primary store has changed since the last successful copy, and
- * after each failure, so that a secondary store that was down catches up. Objects that its retention could not delete are retried as in
- * `gcIsDue`.
+ * Returns whether a copy to a secondary store is due. It is due when the primary store has changed since the last successful copy. It is
+ * also due after each failure, so that a secondary store that was down catches up. Objects that retention could not delete from the
+ * secondary store are retried as in `gcIsDue`.
  */
 export function copyIsDue(
   { lastFullMs, lastDeltaMs = 0, lastMergeMs = 0, lastCopy }: CopyState,
@@ -145,8 +157,9 @@ export interface MergeState {
 }
 
 /**
- * Returns whether small deltas should be merged. They are merged by time window, `settleMs` after the window's end. So a merge is due when
- * a window with deltas has ended since the last one. It also runs every `sweepEveryMs`, for deltas that were not reported.
+ * Returns whether small deltas should be merged. Deltas are merged by time window, `settleMs` after the window's end. So a merge is due
+ * when a window with deltas has ended since the last merge. A merge also runs every `sweepEveryMs`, for deltas whose upload was not
+ * reported.
  */
 export function mergeIsDue(
   { lastStoredMs, lastMerge }: MergeState,
@@ -174,9 +187,9 @@ const routineGcSchema = z.object({
 });
 
 /**
- * Returns how long the deletion of objects that a garbage collection has marked can wait, if none of them is a full snapshot. Merged deltas
- * expire continuously, so every run leaves work for the next, and every run lists the whole repository. The delay grows with the size of
- * the repository, which keeps the cost constant.
+ * Returns how long to wait before the next garbage collection, if the last one marked objects for deletion but no full snapshot. A pause is
+ * needed because merged deltas expire continuously, so every run leaves work for the next, and every run lists the whole repository. The
+ * pause grows with the size of the repository, which keeps the cost of the listings constant.
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   const run = routineGcSchema.safeParse(summary).data;

@@ -15,8 +15,8 @@ export interface HistoryHooks {
 }
 
 /**
- * Reports every finished task on record, then each new one, in order. Entries of other versions are skipped. Ends when the signal is
- * aborted; rejects when the history can no longer be followed.
+ * Reports every finished task in the task history, and then each new one, in order. Entries with another format version are skipped. It
+ * returns when the signal is aborted, and rejects when the history can no longer be read.
  */
 export async function followHistory(bus: Bus, hooks: HistoryHooks, signal: AbortSignal): Promise<void> {
   hooks.onRestart();

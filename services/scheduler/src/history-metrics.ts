@@ -12,7 +12,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) {
-    // The alert rules of 0.9 compare the last failure with the last success, and would not fire if the success had no series.
+    // Create the series of the last success, even with 0. The alert rules of version 0.9 compare the last failure with the last success,
+    // and would not fire if that series were missing.
     advance(metrics.success, { cluster, kind }, 0);
     return metrics.failure.set({ cluster, kind }, atSeconds);
   }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** Caches the offset of each cluster, because every timer reads it whenever it wakes up. */
+/** Caches the offset of each cluster, because every timer reads the offset whenever it wakes up. */
 const offsets = new Map<string, number>();
 const OFFSETS_MAX = 10_000;
 

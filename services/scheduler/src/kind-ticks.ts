@@ -6,7 +6,7 @@ import { jitterMs } from './jitter.ts';
 import type { Schedule } from '@etcd-ops/service-kit/schedules';
 import { ticks } from './ticks.ts';
 
-/** How long the dispatch of a tick is retried while NATS is unreachable. After that, the tick counts as missed. */
+/** How long the scheduler tries to queue a scheduled task while NATS is unreachable. After that, the task is treated as missed. */
 export const DISPATCH_DEADLINE_MS_MAX = 600_000;
 
 /** Yields the scheduled times (ticks) of one task kind as they become due, and exposes the next one as a metric. */
@@ -22,7 +22,7 @@ export function kindTicks(
   return ticks(schedule, { clock, signal, afterMs, delayMs: createJitter(kind, schedule, options), onDue: show });
 }
 
-/** Queues the task of a tick. A failed dispatch is retried until the next tick at the latest. */
+/** Queues the task for one scheduled time (tick). A failure is retried until the next scheduled time at the latest. */
 export async function dispatchTick(
   { kind, schedule, destination }: RecurringJob,
   tickMs: number,

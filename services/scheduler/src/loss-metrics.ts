@@ -22,15 +22,17 @@ interface ClusterLosses {
   /** The jumps that cannot be classified until the next full snapshot. */
   jumps: Jump[];
   newestFull?: StoredFull;
-  /** The number of keys before most were lost, and the timeline that began with the loss, if one did. */
+  /**
+   * After most keys were lost, this has the number of keys before the loss. If the loss began a new timeline, it also has that timeline.
+   */
   lostKeys?: { keys: number; forkedTo: number | undefined } | undefined;
-  /** The timeline in which another cluster responded. */
+  /** The timeline on which a different cluster was found at the endpoints. */
   replacedIn?: number | undefined;
 }
 
 /**
- * Sets the metrics behind the critical alerts for lost revisions and lost keys. They depend on several entries of the task history: only
- * the next full snapshot distinguishes a gap from a restore, and a restore resolves a loss.
+ * Sets the metrics behind the critical alerts for lost revisions and lost keys. These metrics depend on several entries of the task
+ * history. Only the next full snapshot distinguishes a gap from a restore, and a later restore resolves a loss.
  */
 export class LossMetrics {
   readonly #clusters = new Map<string, ClusterLosses>();
@@ -44,7 +46,7 @@ export class LossMetrics {
     this.#clusters.clear();
   }
 
-  /** Entries MUST come in order. */
+  /** Processes one entry of the task history. Entries MUST come in order. */
   note(result: TaskResult): void {
     const losses = this.#clusters.get(result.cluster) ?? { jumps: [] };
     this.#clusters.set(result.cluster, losses);
@@ -79,7 +81,8 @@ export class LossMetrics {
       origins.some((one) => (one.source ?? one).timeline < later);
     const { lostKeys, replacedIn } = losses;
     const areKeysBack = lostKeys !== undefined && keys !== undefined && !areMostKeysLost(lostKeys, { keys });
-    // A recovered key count is not enough, because clients may fill an empty etcd with new keys while the old keys stay lost.
+    // After a loss that began a new timeline, also require a restore. A normal key count alone is not enough, because clients may fill an
+    // empty etcd with new keys while the old keys stay lost.
     if (areKeysBack && (lostKeys.forkedTo === undefined || isRestoredFromBefore(lostKeys.forkedTo))) {
       losses.lostKeys = undefined;
       lost.set({ cluster, what: 'keys' }, 0);

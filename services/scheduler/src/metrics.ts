@@ -13,8 +13,8 @@ export const VERIFY_VERDICTS = ['sound', 'partial', 'failed', 'damaged'] as cons
 export type SchedulerMetrics = ReturnType<typeof createSchedulerMetrics>;
 
 /**
- * The scheduler's metrics. Those about tasks are computed from the history, which outlives every process, so all schedulers expose the same
- * values: query `max by (cluster, kind)`.
+ * Creates the scheduler's metrics. The metrics about tasks are computed from the task history in NATS, so all schedulers expose the same
+ * values. Query them with `max by (cluster, kind)`.
  */
 export function createSchedulerMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;

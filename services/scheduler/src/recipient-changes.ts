@@ -1,26 +1,26 @@
 import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
 /**
- * A switch to the same set of recipients counts as a change only once in this time. Uploaders with different recipient files would
- * otherwise trigger a full snapshot after almost every delta.
+ * For this long after a change to a set of encryption recipients, another change to the same set is ignored. If two uploaders had different
+ * recipient files, the recipients would alternate, and almost every delta would trigger a full snapshot.
  */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 
 interface Observed {
   specDigest?: string;
-  /** The recipients of the newest full snapshot, sorted and joined by spaces. */
+  /** The encryption recipients of the newest full snapshot, sorted and joined by spaces. */
   ofChain?: string | undefined;
   changedAtMs: number;
-  /** The full snapshot that a change of recipients has made outdated. */
+  /** The full snapshot that is outdated because the encryption recipients have changed. */
   outdated?: { changedAtMs: number; finishedAt: string };
-  /** When each set of recipients last counted as a change. */
+  /** For each set of recipients, when a change to that set was last recorded. */
   countedAtMs: Map<string, number>;
 }
 
 /**
- * Detects a rotation of a cluster's recipients, the public age keys to which backups are encrypted. A new full snapshot is then due,
- * because restoring the old full snapshot with new deltas would need both private keys. The scheduler cannot read a recipient file, so it
- * detects a change of that file from the result of the next delta task.
+ * Detects a rotation of a cluster's encryption recipients, which are the public age keys to which backups are encrypted. After a rotation,
+ * a new full snapshot is due. Otherwise a restore would need the old private key for the full snapshot, and the new private key for the
+ * deltas. The scheduler cannot read recipient files, so it detects a changed file from the recipients in the result of the next delta task.
  */
 export class RecipientChanges {
   readonly #clusters = new Map<string, Observed>();
@@ -52,15 +52,16 @@ export class RecipientChanges {
   }
 
   /**
-   * Returns whether a new full snapshot is due. Uploaders up to version 0.5 record no digest of the recipients, so their snapshots count as
-   * outdated only after an observed change.
+   * Returns whether the last full snapshot was encrypted to outdated recipients, so that a new one is due. Uploaders up to version 0.5
+   * record no digest of the recipients. Their snapshots are treated as outdated only if this scheduler has seen the recipients change.
    */
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
     const digest = summary['encryptionDigest'];
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
     const observed = this.#of(spec.name);
     if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
-    // A change triggers only one full snapshot, even if the uploader's clock is behind and that snapshot seems older than the change.
+    // Request only one full snapshot for each change of the recipients. If the uploader's clock is behind, the new snapshot may also seem
+    // older than that change, and must not trigger another snapshot.
     if (observed.outdated?.changedAtMs !== observed.changedAtMs) {
       observed.outdated = { changedAtMs: observed.changedAtMs, finishedAt };
     }

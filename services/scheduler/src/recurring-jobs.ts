@@ -5,19 +5,22 @@ import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { copyIsDue, gcIsDue, gcPauseMs, leavesWork, mergeIsDue } from './decisions.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 
-/** One kind of recurring task of a cluster. A tick is one of its scheduled times, and is covered once a task has done its work. */
+/**
+ * One kind of recurring task of a cluster. A *tick* is one of the job's scheduled times. A tick is *covered* once a task has done the work
+ * for that time.
+ */
 export interface RecurringJob {
   kind: DispatchedKind;
   destination?: string;
   schedule: Schedule;
-  /** Whether a task would find work now. Default: always. */
+  /** Returns whether a task would have anything to do now. Without this function, a task is always requested. */
   hasWork?: () => Promise<boolean>;
   /**
    * Returns the time up to which all ticks are covered, or undefined while that is unknown. A job without this function does not
    * catch up on missed ticks.
    */
   coveredUntilMs?: (last: LastDone | undefined) => Promise<number | undefined>;
-  /** Whether a task that succeeded has to be done again, whatever the schedule. */
+  /** Returns whether a task that succeeded must be run again, regardless of the schedule. */
   isOutdated?: (last: LastDone) => boolean;
   /** Logs that NATS did not answer. */
   onReadError?: (error: unknown) => void;
@@ -49,8 +52,8 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 /**
- * Returns the time up to which a job's work is done: the end of its last successful task. The newest completed tick is used instead if it
- * is later, or if a task has failed since.
+ * Returns the time up to which a job's work is done. That is normally the end of its last successful task. The scheduled time of the newest
+ * completed task is used instead if it is later, or if a task has failed since.
  */
 function doneUntilMs(last: LastDone | undefined): number | undefined {
   const times = [last?.tick, last?.ok === true ? last.finishedAt : undefined].filter((time) => time !== undefined);
@@ -58,8 +61,8 @@ function doneUntilMs(last: LastDone | undefined): number | undefined {
 }
 
 /**
- * Builds `coveredUntilMs` for tasks that work on existing backups. Until such a task has run once, only the ticks after a full snapshot
- * count as missed.
+ * Builds `coveredUntilMs` for tasks that work on existing backups. Until such a task has run once, a scheduled time is treated as missed
+ * only if it comes after a full snapshot.
  */
 function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
@@ -95,8 +98,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
     schedule: parseSchedule(spec.proof.schedule, spec.timezone),
     async coveredUntilMs(last) {
       if (last?.tick !== undefined) {
-        // A scheduled test restore also covers the ticks that passed while it ran. A verification that a user requested does not, because
-        // it may have checked less.
+        // A scheduled test restore also makes up for the scheduled times that passed while it ran. A verification that a user requested
+        // does not, because it may have checked less.
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
         return isScheduled ? doneUntilMs(last) : Date.parse(last.tick);
       }

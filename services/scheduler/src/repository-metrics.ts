@@ -3,8 +3,9 @@ import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
 
 /**
- * Updates the metrics of the last backups and test restores from the repository. The task history does not include the work of other hosts,
- * or anything before a loss of the state directory. However, new tasks appear in the history first, so the later of the two times is used.
+ * Updates the metrics of the last backups and test restores from the repository. The task history alone is not enough, because it includes
+ * neither the work of other hosts nor anything before a loss of the state directory. New tasks appear in the history first, however, so
+ * each metric takes the later of the two times.
  */
 export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last: LastStored): void {
   for (const kind of STORED_KINDS) {
@@ -28,7 +29,9 @@ export function forgetLastStored({ success, revision, bytes, keys, proof, starte
   for (const gauge of [success, revision, bytes, keys, proof, started, restored]) gauge.reset();
 }
 
-/** Sets a timestamp unless it is unknown, or the gauge has a later one. Returns whether it was set. */
+/**
+ * Sets a gauge to a timestamp, unless the timestamp is unknown or the gauge already has a later value. Returns whether the gauge was set.
+ */
 export function advance<L extends Labels>(
   gauge: GaugeMetric<L>,
   labels: LabelsOf<L>,

@@ -9,7 +9,7 @@ export interface StartFact {
   cause: string;
   timeline?: number | undefined;
   revision?: number | undefined;
-  /** The last revision that was captured before. */
+  /** The last revision that was captured before this start. */
   after?: number | undefined;
   compacted?: number | undefined;
 }
@@ -58,7 +58,7 @@ export function lossOf({ kind, ok, summary }: TaskResult): LossFacts {
   };
 }
 
-/** Returns the restores that the timeline of a full snapshot has gone through, from the summary of its task. */
+/** Returns the restores that led to the timeline of a full snapshot, from the summary of the snapshot's task. */
 export function restoresIn(summary: TaskResult['summary']): Origin[] {
   return originSchema().array().safeParse(summary['origins']).data ?? [];
 }

@@ -17,10 +17,13 @@ import type { SchedulerMetrics } from './metrics.ts';
 
 /** The scheduler's interface to NATS, which tests replace with a fake. */
 export interface SchedulerPort {
-  /** @throws EtcdOpsError of the bus. */
+  /**
+   * Queues a task.
+   * @throws EtcdOpsError if NATS fails.
+   */
   dispatch(task: TaskInput, messageId: string): Promise<DispatchOutcome>;
   lastDone(kind: TaskKind, cluster: string, destination?: string): Promise<LastDone | undefined>;
-  /** Whether such a task waits or runs. */
+  /** Returns whether a task of this kind is queued or running for the cluster. */
   isQueued(kind: TaskKind, cluster: string, destination?: string): Promise<boolean>;
   streamState(cluster: string): Promise<StreamState>;
   /** Returns whether the uploader's recorded position has reached the stream's last message in `state`, so that no delta is needed. */
@@ -30,7 +33,10 @@ export interface SchedulerPort {
 export function busPort(bus: Bus): SchedulerPort {
   const done = lastDone(bus);
   const recorded = positions(bus);
-  /** Caches, by cluster, the last head of the stream that was found recorded, and the revision of that record. */
+  /**
+   * For each cluster, the last stream message that the uploader was found to have reached, and the revision of the uploader's position
+   * record at that time.
+   */
   const recordedHeads = new Map<string, { sequence: number; storedAt: string; revision: number }>();
   return {
     dispatch: (task, messageId) => dispatchTask(bus, task, { messageId }),
@@ -45,13 +51,15 @@ export function busPort(bus: Bus): SchedulerPort {
     },
     async isRecorded(cluster, { headSequence, storedAt = '' }) {
       const cached = recordedHeads.get(cluster);
-      // Most clusters are idle, and an unchanged head needs no read.
+      // Skip the read of the uploader's position if the stream's last message is unchanged. That is the usual case, because most clusters
+      // are idle.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const stored = await recorded.get(positionKey(cluster));
       // The same sequence with a different timestamp means that NATS lost its last messages and reused the number. If the uploader's
       // position is unchanged, it still refers to the lost message.
       if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
-      // A server that lost the newest messages assigns their sequences again: its head may be below the recorded one.
+      // Require equality instead of "at least". A NATS server that lost its newest messages reuses their sequence numbers, so the stream's
+      // last sequence may be below the recorded one.
       const isRecorded = stored?.value.sequence === headSequence;
       if (isRecorded) recordedHeads.set(cluster, { sequence: headSequence, storedAt, revision: stored.revision });
       else recordedHeads.delete(cluster);

@@ -69,7 +69,7 @@ class SchedulerService implements Service {
       }
     });
     const dispatcher = new TickDispatcher({ port, clock, logger, metrics });
-    /** When each cluster's previous schedule stopped, so that after a change of the spec the earlier ticks do not count as missed. */
+    /** When each cluster's previous schedule stopped. After a change of the spec, scheduled times before that are not treated as missed. */
     const managedUntilMs = new Map<string, number>();
     const schedules = runClusterJobs({
       registry: clusters,
@@ -175,7 +175,7 @@ class SchedulerService implements Service {
       });
     };
     const stopShowing = metrics.onScrape(() => {
-      // Rebuilt each time, so that a destination that was removed from its spec disappears.
+      // Reset the metric each time, so that the series of a destination that was removed from the spec disappears.
       gauges.destinationLag.reset();
       for (const { name: cluster, destinations = [] } of clusters.all()) {
         for (const { name: destination } of destinations) {
@@ -191,7 +191,8 @@ class SchedulerService implements Service {
       losses.clear();
       isCaughtUp = false;
     };
-    // Replayed results trigger no task, because the long chains in the past have already been followed by a full snapshot.
+    // Request no task for results that are replayed from the history, because past long chains have already been followed by a full
+    // snapshot.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);

@@ -5,7 +5,7 @@ import { notificationsSchema } from './notify/notification-settings.ts';
 
 const MIB = 1024 * 1024;
 
-/** An object of the schema, which the environment gives as JSON. */
+/** Returns a setting whose environment variable contains JSON that must match the schema. */
 function jsonSetting<T extends z.ZodType>(schema: T) {
   const text = z.string().transform((value, context): unknown => {
     try {
@@ -21,7 +21,9 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
     .optional();
 }
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/**
+ * The shared description of the settings that limit a chain's length. Settings with the same description share a line in docs/SETTINGS.md.
+ */
 const CHAIN =
   "A new chain begins once the deltas since the last full snapshot exceed both this many uncompressed bytes and this percentage of the snapshot's size.";
 

@@ -17,7 +17,7 @@ export interface TaskOrder<K extends DispatchedKind> {
   tickMs?: number | undefined;
   /** What triggered the task, such as `sequence-42`. It goes into the message id, by which JetStream drops duplicates. */
   occasion?: string;
-  /** Only copy tasks have a destination. */
+  /** The secondary store of a copy task. Other tasks have no destination. */
   destination?: string | undefined;
   /** For a delta task, the sequence in the event stream up to which it stores events. */
   cutSequence?: number;
@@ -25,11 +25,14 @@ export interface TaskOrder<K extends DispatchedKind> {
   isInterim?: boolean;
   /** True if this task repeats one that failed all its attempts. */
   isRepeated?: boolean;
-  /** How long the dispatch is retried while NATS fails. The next scheduled task makes this task obsolete. */
+  /** How long to retry queueing the task while NATS fails. The limit exists because the next scheduled task makes this task obsolete. */
   deadlineMs: number;
 }
 
-/** A scheduled test restore covers the newest chain and the previous chain, which it compares with the newest full snapshot. */
+/**
+ * The scope of a scheduled test restore. It restores the newest chain and the previous chain, and compares the previous chain with the
+ * newest full snapshot.
+ */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 
 /** Queues each task once, however many schedulers request it. */
@@ -46,7 +49,10 @@ export class TickDispatcher {
     this.#taskCounter = createSchedulerMetrics(options.metrics).tasks;
   }
 
-  /** Throws only CANCELLED: a request that could not be dispatched is logged and counted, and the next tick follows. */
+  /**
+   * Queues a task. If that fails, the error is logged and counted, and the next scheduled time requests a task again. It throws only
+   * CANCELLED.
+   */
   async dispatch<K extends DispatchedKind>(
     order: TaskOrder<K>,
     signal: AbortSignal,
@@ -69,7 +75,7 @@ export class TickDispatcher {
       ...(order.cutSequence === undefined ? {} : { cutSequence: order.cutSequence }),
       ...(order.isInterim === true ? { interim: true } : {}),
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
-      // The shape follows from `kind`, which the compiler cannot see through the parameter; the bus checks it.
+      // The task's fields depend on `kind`, which the compiler cannot verify here. The `bus` package validates the task at runtime.
     } as TaskInput;
     const place = destination === undefined ? cluster : `${cluster}/${destination}`;
     const facts = {
@@ -100,7 +106,10 @@ export class TickDispatcher {
     }
   }
 
-  /** Queues a task. Only `verify` needs a check for duplicates, because the queue admits several of those for users' requests. */
+  /**
+   * Queues a task. Only `verify` needs a check for duplicates, because the queue accepts several `verify` tasks so that users can request
+   * them.
+   */
   async #queue(task: TaskInput, messageId: string): Promise<DispatchOutcome> {
     if (task.kind === 'verify' && (await this.#port.isQueued(task.kind, task.cluster))) return 'busy';
     return await this.#port.dispatch(task, messageId);

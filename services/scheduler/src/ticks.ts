@@ -4,7 +4,8 @@ import { dueTick, type Schedule } from '@etcd-ops/service-kit/schedules';
 /** Sleeps are split into pieces of this length, so that a changed clock is noticed. */
 const SLEEP_MS_MAX = 20_000;
 /**
- * A backward clock step of more than this counts as a correction of the clock. Ticks from before the step then no longer delay new ticks.
+ * A backward clock step of more than this is treated as a correction of the clock. The schedule then continues from the new time, instead
+ * of waiting until the clock passes the last scheduled time again.
  */
 const CLOCK_STEP_MS = 120_000;
 
@@ -15,15 +16,18 @@ export interface TicksOptions {
   afterMs: number;
   /** Returns the delay that is added to each tick. It is called each time, because it depends on the size of the fleet. */
   delayMs?: () => number;
-  /** Ticks are repeated after any step back of the clock, for work that does no harm when it is done twice. */
+  /**
+   * If true, scheduled times are repeated after any backward step of the clock. This is for work that does no harm when it is done twice.
+   */
   mayRepeat?: boolean;
   /** Called when a tick is due, before it is yielded. */
   onDue?: () => void;
 }
 
 /**
- * The ticks of a schedule as they become due. Those that pass while the consumer is busy, the process is suspended or the clock jumps are
- * merged: only the newest is yielded. Ends when the signal is aborted or the schedule has no more ticks.
+ * Yields the scheduled times (ticks) of a schedule as they become due. Several ticks may pass while the consumer is busy, the process is
+ * suspended or the clock jumps. Only the newest of them is then yielded. The generator ends when the signal is aborted or the schedule has
+ * no more ticks.
  */
 export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGenerator<number> {
   const { clock, signal, delayMs = () => 0, onDue } = options;
@@ -49,7 +53,7 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
         if (atMs < nowMs || atMs >= next + delayMs()) break;
       }
     } catch {
-      // Only the signal ends a sleep early.
+      // A sleep fails only if the signal is aborted.
       return;
     }
   }

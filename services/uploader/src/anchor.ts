@@ -7,15 +7,15 @@ export interface HistoryAnchor {
   timeline: number;
   /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
-  /** The RevisionDigest of that revision's rows, possibly in sealed form, or null if it is unknown. */
+  /** The RevisionDigest of that revision's rows, or null if it is unknown. It is in sealed form if it was read from an encrypted object. */
   digest: string | null;
   clusterId: bigint | undefined;
 }
 
 /**
- * Returns the watcher's last event in NATS or the uploader's recorded position, whichever is newer. The recorded position is newer if the
- * stream has lost its last messages. The repository is also read if neither exists, or if no watcher keeps them up to date. Returns
- * undefined if nothing is recorded for the cluster.
+ * Returns the newest known point in a cluster's history. That is the watcher's last event in NATS or the uploader's recorded position,
+ * whichever is newer. The recorded position is newer if the stream has lost its last messages. The repository is also read if NATS has
+ * neither, or if no watcher keeps them up to date. Returns undefined if nothing is recorded for the cluster.
  */
 export async function findAnchor(
   bus: Bus,

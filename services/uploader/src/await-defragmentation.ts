@@ -6,9 +6,9 @@ import type { Clock } from '@etcd-ops/service-kit';
 const POLL_MS = 1_000;
 
 /**
- * Delays a full snapshot while a member that it may read from is being defragmented, because both operations need space on the member's
- * disk. The maintainer does not start defragmenting another member while a snapshot is queued. After the timeout, the snapshot proceeds
- * anyway, so that a hanging member cannot block backups.
+ * Delays a full snapshot while a member from which it may be taken is being defragmented. Both operations need space on the member's disk.
+ * The maintainer does not start defragmenting another member while a snapshot is queued. After the timeout, the snapshot proceeds anyway,
+ * so that a hanging member cannot block backups.
  */
 export async function awaitDefragmentation(
   etcd: EtcdCluster,

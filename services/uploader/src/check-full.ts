@@ -22,7 +22,7 @@ export interface FullCheckOptions {
    * diverged.
    */
   anchor: HistoryAnchor | undefined;
-  /** Revision of a linearizable read on the same member just before the snapshot. */
+  /** The revision that a linearizable read on the same member returned just before the snapshot. */
   headRevision: Revision;
   clusterId: bigint;
   /** True if the member could not confirm that it is up to date. The snapshot may then end before the last captured revision. */
@@ -75,8 +75,8 @@ export async function checkFull({
 }
 
 /**
- * Compares the snapshot with the rows that were captured during its download, up to the snapshot's revision. The first check is not enough,
- * because a cluster that was restored in the meantime may still contain the earlier revision.
+ * Compares the snapshot with the rows that were captured during its download, up to the snapshot's revision. `checkFull` alone is not
+ * enough, because it compares an earlier revision. A cluster that was restored during the download may still contain that earlier revision.
  * @throws EtcdOpsError CLUSTER_FORKED
  */
 export function checkFullAgain(

@@ -9,12 +9,13 @@ export interface KeyCounts {
 
 type Counter = Pick<EtcdMember, 'countKeys' | 'leases' | 'countKeysOfLease'>;
 
-/** Maximum number of leases whose keys are counted. With more leases, this sample gives an estimate. */
+/** The maximum number of leases whose keys are counted. If there are more leases, the total is estimated from this sample. */
 const LEASES_ASKED_MAX = 100;
 
 /**
  * Counts the keys of a cluster. Keys with leases are counted separately, because their expiry is not data loss, and they can be the
- * majority of keys (Kubernetes Events, for example). etcd cannot count them directly, so each lease is queried for its keys.
+ * majority of keys (Kubernetes Events, for example). etcd has no call that counts all keys with leases, so each lease is queried for its
+ * keys.
  */
 export async function countKeys(member: Counter, signal: AbortSignal): Promise<KeyCounts> {
   const keys = await member.countKeys({ signal }).catch(() => undefined);

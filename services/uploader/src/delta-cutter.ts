@@ -36,7 +36,10 @@ export type CutStep =
     }
   /** Lease records that arrived after the last rows. They are uploaded in the same way as a delta. */
   | { kind: 'leases'; key: string; object: LeaseObject; position: CutPosition }
-  /** A new history begins, and the previous history is closed. `previous` is undefined for a cluster's first history. */
+  /**
+   * A new history begins after a gap, a restore or the first start, and the previous history ends. `previous` is undefined for a cluster's
+   * first history.
+   */
   | { kind: 'start'; start: StartEvent; previous: CutPosition | undefined; position: CutPosition };
 
 export interface CutOptions {
@@ -46,7 +49,10 @@ export interface CutOptions {
    */
   from: CutPosition | undefined;
   events: AsyncIterable<EventRead>;
-  /** An object is closed before the event that would exceed this size; a single larger event becomes its own object. */
+  /**
+   * The size limit of a delta object. An object is finished before the event that would exceed the limit. A single larger event gets an
+   * object to itself.
+   */
   deltaObjectBytesMax: number;
   /** Determines the compression and the names of the objects. The caller encrypts the objects when it uploads them. */
   packing?: Packing;
@@ -118,7 +124,8 @@ class DeltaCutter {
       this.#options.onUnanchored(event);
       return;
     }
-    // Uploaded events may not have been trimmed from the stream yet. They must not affect the next object, so their leases are ignored too.
+    // Skip events that were uploaded but not yet trimmed from the stream. They must not affect the next object, so their leases are ignored
+    // too.
     if (event.lastPartSequence <= this.#position.sequence && event.last <= this.#position.revision) return;
     const { rows, rowBlock } = event;
     const fromRow = rows === undefined ? 0 : rows.firstRowAbove(this.#position.revision);
@@ -158,7 +165,10 @@ class DeltaCutter {
     };
   }
 
-  /** Creates objects for lease records that no rows followed. A message is never split across two objects. */
+  /**
+   * Creates objects for lease records that were not followed by any rows. The records of one NATS message are never split across two
+   * objects.
+   */
   *closeLeases(): Generator<CutStep> {
     const waiting = this.#leases.splice(0);
     for (let from = 0, to = 1; from < waiting.length && this.#position !== undefined; from = to++) {
@@ -195,7 +205,8 @@ class DeltaCutter {
 }
 
 /**
- * Returns whether the rows continue from the position without a gap. The stream's reader may not have checked this for its first message.
+ * Returns whether the rows continue from the position without a gap. The code that reads the stream may not have checked this for the first
+ * message.
  */
 function isAnchored({ timeline, first }: RowsRead, position: CutPosition): boolean {
   return timeline === position.timeline && first <= position.revision + 1;

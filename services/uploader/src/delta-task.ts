@@ -37,8 +37,8 @@ const STARTS_MAX = 16;
 /** Maximum number of times that another uploader may update the position first, before the task is returned to the queue. */
 const RACES_MAX = 20;
 /**
- * A task older than this is considered late, as after an outage of the store. While it waited, no other delta task could be queued for its
- * cluster.
+ * A task older than this is considered late, as after an outage of the store. While a task waits, no other delta task can be queued for its
+ * cluster, so a late task must also upload the newer events.
  */
 const LATE_MS = 30_000;
 
@@ -67,7 +67,8 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
   let before: Recorded | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readRecorded(task.cluster, options);
-    // If messages disappear while the position is unchanged, no other uploader has trimmed them. They are lost, which is reported.
+    // If messages disappear while the position is unchanged, no other uploader has trimmed them. NATS has then lost them, and the loss is
+    // reported.
     const alone = before !== undefined && recorded.revision === before.revision;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
@@ -82,7 +83,7 @@ interface DeltaSummary {
   deltas: string[];
   /** The number of lease records that were uploaded in separate objects. */
   leases: number;
-  /** The start events that this task processed. Operators may need to be notified of a new history. */
+  /** The start events that this task processed. They are reported because users may need to be notified of a gap or a restore. */
   starts: { cause: string; timeline: number; revision: number; after?: number; compacted?: number }[];
   bytes: number;
   /** The uncompressed size of the rows, which determines how much work a restore has to do. */
@@ -151,8 +152,8 @@ async function cutOnce(
       const durable = await makeDurable(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
-      // The first record of a timeline's start is authoritative, and another uploader may have written it. The next task therefore reads
-      // the cluster id from the repository.
+      // Forget the cluster id when a new timeline begins, so that the next task reads it from the repository. The first record of a
+      // timeline's start is authoritative, and another uploader may have written that record.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
       revision = await savePosition(durable.step, { cluster, clusterId, revision, deltaKey }, options);
       if (revision === undefined) return 'overtaken';
@@ -160,7 +161,8 @@ async function cutOnce(
       const { sequence } = durable.step.position;
       await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? facts : undefined);
       noteStep(durable, cluster, summary, options);
-      // The existing object covers fewer events than this step. The remaining events go into the next object.
+      // The object that was already in the store covers fewer events than this step. Start another pass, so that the remaining events go
+      // into the next object.
       if (durable.step.position.sequence !== step.position.sequence) return 'overtaken';
     }
     if (revision === recorded.revision && position !== undefined) {
@@ -175,8 +177,9 @@ async function cutOnce(
 }
 
 /**
- * Returns the recorded position, or recovers it from the repository if NATS has lost the newest position. The recovered position must
- * include the rows that exist only in the repository, because later events would otherwise not continue from it.
+ * Returns the recorded upload position, or recovers it from the repository if NATS has lost the newest position. The recovered position
+ * must be after the rows that were already trimmed from the stream. Otherwise there would be a gap between the position and the stream's
+ * events.
  */
 async function recoverPosition(
   { position }: Recorded,
@@ -210,8 +213,8 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
 }
 
 /**
- * Makes sure that a timeline's record is written. A full snapshot may begin a new timeline before its first delta exists. The start event
- * then appears to be handled already, although the record of the timeline's start is still missing.
+ * Makes sure that a timeline's record is written. A full snapshot may begin a new timeline before the timeline's first delta exists. The
+ * timeline's start event then appears to be handled already, although its record is still missing.
  */
 async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
@@ -229,8 +232,8 @@ async function* withTimelineRecorded(
 
 /**
  * Returns the stream sequence to record after a task that uploaded nothing, or undefined if it is unchanged. The sequence moves back if
- * NATS has lost its last messages, because new events reuse those sequences and would appear to be uploaded already. It moves forward past
- * duplicates of uploaded events, which would otherwise trigger a task in every interval.
+ * NATS has lost its last messages. New events reuse those sequence numbers, and would otherwise appear to be uploaded already. The sequence
+ * moves forward past duplicates of uploaded events, which would otherwise trigger a task in every delta period.
  */
 function coveredSequence(
   recorded: number,
@@ -248,8 +251,8 @@ async function expectedNextEvent(
   store: ObjectStore,
 ): Promise<Expectation | undefined> {
   if (position === undefined) return undefined;
-  // This runs for every delta of every cluster, so the cluster id is read from the store only if needed. That is the case if the position
-  // was derived from the repository, and is in a later timeline.
+  // Read the cluster id from the store only if needed, because this runs for every delta of every cluster. It is needed if the position was
+  // derived from the repository, and is in a later timeline than the recorded position.
   const known = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
   const clusterId = known ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
   return clusterId === undefined

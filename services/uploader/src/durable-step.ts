@@ -40,7 +40,8 @@ export async function makeDurable(step: CutStep, cluster: string, options: StepO
 
 /**
  * Uploads a delta. An existing object with the same name and rows is accepted, even if it has fewer lease records. An uploader leaves such
- * an object if it crashes before saving its position, and rejecting it would block an idle cluster's backups until the next write.
+ * an object if it crashes before saving its position. Rejecting the object would block an idle cluster's backups until the next write to
+ * etcd.
  */
 async function storeDelta(
   step: CutStep & { kind: 'delta' },

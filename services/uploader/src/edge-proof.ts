@@ -43,7 +43,7 @@ export interface EdgeSummary {
 /**
  * Runs the consistency check (called an edge proof in the code), which verifies that a new full snapshot has the same rows as the deltas
  * before it. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that restores take it into account. The
- * verdict `open` means that data for the comparison was missing, and that it is left to the next full snapshot.
+ * verdict `open` means that data for the comparison was missing, so the comparison is left to the next full snapshot.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,

@@ -2,8 +2,9 @@ import type { LastDone } from '@etcd-ops/bus';
 import { manifestKey, readInventory, type ObjectStore } from '@etcd-ops/core';
 
 /**
- * Detects that a store has lost all its full snapshots since the last one was taken, and returns the time of that snapshot. The time is
- * added to the summary of the new snapshot, because a restorer that has just started could not detect the loss otherwise.
+ * Detects that all full snapshots have disappeared from a store since the previous snapshot was taken. If so, it returns the time of that
+ * previous snapshot. The time is added to the summary of the new snapshot, because a restorer that has just started could not detect the
+ * loss otherwise.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findEmptiedStore(

@@ -19,7 +19,10 @@ import type { DeletionReview } from './deletions/deletion-review.ts';
 export interface FileDeltasOptions {
   /** The path of the verified database file. It must not be compacted beyond `after`, so that it contains every later row. */
   path: string;
-  /** The file's hash in lower-case hex. It identifies the source of the rows, as the watcher's epoch does for rows from the stream. */
+  /**
+   * The file's hash in lower-case hex. It identifies where the rows of a delta came from. For rows from the event stream, the watcher's
+   * epoch serves that purpose.
+   */
   fileSha256: string;
   cluster: string;
   timeline: number;
@@ -70,8 +73,8 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
-  // The epoch identifies the source of a delta. It is derived from the file, so that a retry writes the same objects. Encrypted deltas get
-  // a random epoch, because the manifest shows the file's hash unencrypted.
+  // The epoch identifies where the rows of a delta came from. It is derived from the file's hash, so that a retry writes the same objects.
+  // Encrypted deltas get a random epoch instead, because the file's hash is no secret: the manifest shows it unencrypted.
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
   let encoder = newEncoder({ ...options, epoch });
   for (const block of rowsAbove(file, after)) {

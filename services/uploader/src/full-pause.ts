@@ -5,7 +5,8 @@ import type { UploaderSettings } from './settings.ts';
 type Pauses = Pick<UploaderSettings, 'spoolFullBackoffMs' | 'taskBackoffMs'>;
 
 /**
- * Attempts allowed when disk space is short. The first deletes cached snapshots from the spool, and the second may run on another uploader.
+ * The number of attempts for a full snapshot when disk space is short. The first attempt frees space by deleting cached snapshots from the
+ * spool directory, and the second may run on another uploader.
  */
 const ATTEMPTS_WITHOUT_ROOM = 2;
 
@@ -17,7 +18,8 @@ export function fullBackoffMs(attempt: number, code: string, { spoolFullBackoffM
 
 /**
  * Ends a task that repeatedly runs out of disk space, instead of retrying it. The scheduler requests the snapshot again later. A cluster
- * can have only one full snapshot in the queue, so a waiting task would block the snapshot of a recovery, which may use more disk space.
+ * can have only one full snapshot in the queue, so a waiting task would block the snapshot that a recovery requests. That snapshot might
+ * succeed, because it is allowed to use more disk space.
  */
 export function endWithoutRoom(error: unknown, attempt: number, { spoolFullBackoffMs }: Pauses): unknown {
   if (!isOutOfSpace(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;

@@ -63,7 +63,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   // A cluster without deltas has no watcher.
   const isWatched = spec.snapshots.deltaPeriodMs > 0;
   const { signal } = options.context;
-  // The last captured revision is read before the snapshot, which must contain everything captured by now.
+  // Read the last captured revision before taking the snapshot. The snapshot must then contain everything up to that revision.
   const anchor = await orCancelled(findAnchor(bus, store, spec.name, { isWatched }), signal);
   const found = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
   if (found !== undefined) {
@@ -109,7 +109,7 @@ async function takeFull(task: FullTask, options: FullTaskOptions, history: FullH
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'SPOOL_FULL')) await kept.trim(0);
-    // An outage of the store aborts the task, and is then the signal's reason.
+    // Use the signal's reason if it is a failure. An outage of the store aborts the task with the store's error as the reason.
     const { code } = failureSchema.safeParse(context.signal.reason).data ?? failureOf(error);
     if (full !== undefined && code.startsWith('STORE_')) {
       owned.move();
@@ -164,7 +164,8 @@ async function storeFull(
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);
   }
-  // The missed deltas are uploaded before the snapshot, so that a visible snapshot implies a complete history up to its revision.
+  // Upload the missed deltas before the snapshot. Once the snapshot is visible in the store, the history up to its revision is then
+  // complete.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
@@ -214,8 +215,8 @@ function noteStored(
 }
 
 /**
- * Writes the records of the cluster and of a new timeline. A delta task usually records the timeline, but no delta task runs if deltas are
- * off.
+ * Writes `cluster.json` and the record of a new timeline. A delta task usually records the timeline, but no delta task runs if deltas are
+ * disabled.
  */
 async function recordBeginning(
   store: ObjectStore,

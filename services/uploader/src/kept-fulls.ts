@@ -2,7 +2,10 @@ import { monotonicMs } from '@etcd-ops/core';
 
 /** Maximum age of a cached snapshot. After this time, taking a fresh snapshot is worth the load on etcd. */
 const KEPT_MS_MAX = 30 * 60_000;
-/** Maximum number of cached snapshots, so that the clusters of one failing store cannot fill a fleet's spool directory. */
+/**
+ * The maximum number of cached snapshots. Without a limit, the snapshots of all clusters with one failing store could fill a fleet's spool
+ * directory.
+ */
 const KEPT_MAX = 3;
 const POLL_MS = 500;
 

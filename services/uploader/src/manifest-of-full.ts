@@ -29,7 +29,7 @@ interface ManifestInput {
   capturedBy: string | undefined;
 }
 
-/** Builds the manifest that is stored beside a full snapshot, with its revision, source, checksums and encryption. */
+/** Builds the manifest that is stored beside a full snapshot. It records the snapshot's revision, source, checksums and encryption. */
 export async function buildManifest({
   task,
   spec,

@@ -17,8 +17,8 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { FullBefore } from './lost-keys.ts';
 
 /**
- * Time limit for the search, so that the first snapshot of a restored cluster is not delayed for long. If no origin is recorded, readers
- * search for it themselves.
+ * The time limit of the search for the state from which a cluster was restored, so that the cluster's first snapshot is not delayed for
+ * long. If the manifest records no such origin, the commands that need it search for it themselves.
  */
 const TRACE_MS_MAX = 30_000;
 
@@ -42,10 +42,10 @@ interface OriginOptions {
 }
 
 /**
- * Detects from a new full snapshot that the cluster was restored, and finds the origin, which is the backed-up timeline and revision that
- * was restored. The search runs only on a new timeline or after a revision bump. It first compares rows, within a time limit, and then
- * falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when the first snapshot is
- * deleted.
+ * Detects from a new full snapshot that the cluster was restored, and finds the *origin*: the backed-up timeline and revision that was
+ * restored. The search runs only on a new timeline or after a revision bump. It first compares rows, within a time limit, and then falls
+ * back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when retention deletes the
+ * timeline's first snapshot.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findOrigins(

@@ -12,9 +12,9 @@ import type { CutPosition } from './delta-cutter.ts';
 
 /**
  * Derives the revision after which the next delta begins, when NATS has no recorded position. Normally that is the repository's newest
- * revision (`head`). However, if a full snapshot is ahead of the deltas, and the event stream still has the revisions in between, those
- * revisions are uploaded too, because the snapshot may not contain their history. Returns undefined to begin at the stream's start event.
- * `sequence` is 0, because no message of the stream is known to be uploaded.
+ * revision (`head`). However, a full snapshot may be ahead of the deltas while the event stream still has the revisions in between. Those
+ * revisions are then uploaded too, because the snapshot may not contain their history. Returns undefined if the upload must begin at the
+ * stream's start event. `sequence` is 0, because no message of the stream is known to be uploaded.
  */
 export async function positionFromRepository({
   bus,

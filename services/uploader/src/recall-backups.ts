@@ -6,14 +6,15 @@ export interface RecalledBackups {
   /** A full snapshot that was taken since the task's scheduled time (`tick`), which makes the task unnecessary. */
   full?: FullEntry;
   /**
-   * The time of the newest test restore, or otherwise of the oldest full snapshot. The scheduler uses it to detect a missed test restore.
+   * The time of the newest test restore, or of the oldest full snapshot if no test restore has run. The scheduler uses this time to detect
+   * a missed test restore.
    */
   unprovenSince?: string;
 }
 
 /**
- * Checks whether a scheduled full snapshot already exists when NATS has no record of any snapshot, as after NATS has lost its data. The
- * uploader does this because the scheduler has no access to the store.
+ * Checks whether a scheduled full snapshot is already in the repository. This is needed when NATS has no record of any snapshot, for
+ * example because NATS has lost its data. The uploader does this check because the scheduler has no access to the store.
  */
 export async function recallBackups(
   { cluster, tick }: FullTask,

@@ -12,7 +12,7 @@ interface Recorder {
 /** The recorded upload position, and its revision in the KV bucket. `revision` is undefined if NATS has no position. */
 export interface Recorded {
   position: CutPosition | undefined;
-  /** The cluster id of the position's timeline, if the repository's record contains it as well. */
+  /** The etcd cluster id of the position's timeline. It is set only if the timeline's record in the repository also contains this id. */
   clusterId?: bigint | undefined;
   revision: number | undefined;
   deltaKey?: string | undefined;
@@ -65,7 +65,7 @@ export async function recordCovered(
 ): Promise<void> {
   const updatedAt = new Date(clock.now()).toISOString();
   const value: Position = { version: 1, ...position, ...recordedId(clusterId), sequence, updatedAt };
-  // After NATS has lost its data, this is the only place where an idle cluster's position is recreated.
+  // Create the position if it is missing. After NATS has lost its data, nothing else recreates the position of an idle cluster.
   if (revision === undefined) await positions(bus).create(positionKey(cluster), value);
   else await positions(bus).update(positionKey(cluster), value, revision);
 }

@@ -11,9 +11,9 @@ const RETRIES = { delayMs: 5_000, delayMsMax: 60_000, deadlineMs: 3_600_000 };
 type StoreDelta = (task: DeltaTask, spec: ClusterSpec) => Promise<unknown>;
 
 /**
- * Uploads the remaining changes of each cluster that is removed from the configuration, and then deletes its event stream. A queued task
- * cannot do this, because its worker would not find the cluster's settings. Every uploader attempts it, which is as safe as retrying a
- * task.
+ * Uploads the remaining changes of each cluster that is removed from the configuration, and then deletes the cluster's event stream. A
+ * queued task cannot do this, because its worker would no longer find the cluster's settings. Every uploader attempts the upload. That is
+ * safe for the same reason that a task can be retried safely.
  */
 export async function drainRemovedClusters(
   context: ServiceContext,
@@ -22,7 +22,7 @@ export async function drainRemovedClusters(
 ): Promise<void> {
   const { clusters, clock, logger } = context;
   const draining = new Set<Promise<void>>();
-  // One at a time, because a whole fleet may be removed at once, and each delta is built in memory.
+  // Handle one cluster at a time, because a whole fleet may be removed at once, and each delta is built in memory.
   let turn: Promise<unknown> = Promise.resolve();
   const drain = async (spec: ClusterSpec): Promise<void> => {
     const attempt = async (): Promise<void> => {

@@ -31,7 +31,10 @@ export interface UploaderOptions extends UploaderSettings {
   isOnRequest?: boolean;
   /** Set for a one-off full snapshot into a repository that a daemon on another host writes to. */
   isGuest?: boolean;
-  /** Loads the private keys of a cluster, in a process that has them anyway. The uploaders of a fleet get none. */
+  /**
+   * Loads the private keys of a cluster. It is set only in a process that has those keys anyway. The uploaders of a fleet get no private
+   * keys.
+   */
   identities?: (cluster: string) => Promise<Identities | undefined>;
 }
 
@@ -50,7 +53,8 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
   return {
     name: 'uploader',
     async run(signal) {
-      // This must run before any `await`, so that in a daemon the restorer registers its directory later, and takes precedence.
+      // This must run before any `await`. In a daemon, the restorer then registers its temporary directory after the uploader, so the
+      // restorer's directory takes precedence.
       let folder = context.spoolDir;
       using _place = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
       await using spool = await Spool.open(folder);
@@ -126,7 +130,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
       // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set only temporarily for an emergency backup, so in
-      // that case the full snapshot task decides whether to save them.
+      // that case it is left to the full snapshot task to decide whether the settings are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
@@ -165,7 +169,7 @@ function createFullService(
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
-      // The store is recorded so that a later process can distinguish a lost repository from a new repository.
+      // Record the store in the task's result, so that a later process can distinguish a lost repository from a new repository.
       const known = { ...recalled, store: store.description };
       if (full !== undefined) return { summary: { ...summaryOf(full), ...known }, doneAtMs: full.createdAtMs };
       await followMajority(spec, context, taskContext.signal);
@@ -188,7 +192,7 @@ function createFullService(
           store,
           packing,
           review,
-          // A backup does not need a private key, and the restorer already reports a key that cannot be read.
+          // Ignore a private key that cannot be read. A backup does not need the key, and the restorer already reports the problem.
           identities: async () => await settings.identities?.(spec.name).catch(() => undefined),
           etcd: cluster,
           spool,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 const MIB = 1024 * 1024;
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/** The shared description of the concurrency settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
   'Maximum number of delta uploads, and of full snapshots, that run at the same time. For the defaults, see docs/operations/scheduling.md.';
 

@@ -1,8 +1,8 @@
 import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer, stretched } from '@etcd-ops/core';
 
 /**
- * How long a snapshot may stall. While a snapshot is open, etcd cannot reuse pages, and a defragmentation or a growing database file blocks
- * all writes.
+ * How long a snapshot may stall before it is aborted. An open snapshot harms etcd in two ways. etcd cannot reuse free pages, and it blocks
+ * all writes if it has to defragment or grow its database file.
  */
 const STALL_MS = 20_000;
 /** I/O throttling pauses a snapshot only while the snapshot is on course to finish within this fraction of its timeout. */
@@ -10,7 +10,10 @@ const PACED_SHARE = 0.5;
 /** The progress that is assumed at the start of a snapshot, so that I/O throttling applies from the beginning. */
 const HEAD_START = 0.1;
 
-/** Aborts a snapshot that takes too long or is stalled, and prevents I/O throttling from causing either. */
+/**
+ * Aborts a snapshot that takes too long or is stalled. It also limits I/O throttling, so that throttling causes neither a timeout nor a
+ * stall.
+ */
 export class SnapshotLimits implements Disposable {
   readonly #exceeded = new AbortController();
   /** Aborted when a limit is exceeded. The signal's reason is the error to report. */

@@ -8,20 +8,22 @@ import { hostname } from 'node:os';
  * directory from another namespace is considered abandoned if its owner has not touched it for some time.
  */
 export interface SpoolOwner {
-  /** 12 hex digits, the same for all processes that can see each other's ids. */
+  /** The id of the PID namespace, as 12 hex digits. It is the same for all processes that can see each other's process ids. */
   namespace: string;
   pid: number;
   startedMs: number;
 }
 
-/** Interval at which an owner touches its directory. */
+/** How often a process updates the modification time of (touches) its spool directory. */
 export const TOUCH_EVERY_MS = 20_000;
 /**
- * An owner in another namespace is considered dead after this time without a touch. Clocks of hosts that share a volume may differ by
- * minutes.
+ * A process in another PID namespace is considered dead if it has not touched its directory for this long. The limit is generous because
+ * the clocks of hosts that share a volume may differ by minutes.
  */
 const SILENCE_MS_MAX = 10 * 60_000;
-/** The limit for directories of older etcd-ops versions, which do not touch them. It is longer than the longest upload. */
+/**
+ * The same limit for the directories of older etcd-ops versions, which never touch their directories. It is longer than the longest upload.
+ */
 const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 
 const NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;
@@ -36,7 +38,7 @@ export function directoryName({ namespace, pid, startedMs }: SpoolOwner, id: str
   return `uploader-${namespace}-${pid}-${startedMs}-${id}`;
 }
 
-/** Returns true when the directory with this name and path is a spool whose owner is gone. */
+/** Returns whether a directory is the spool directory of a process that no longer runs. */
 export async function isAbandoned(name: string, path: string, self: SpoolOwner, nowMs: number): Promise<boolean> {
   const found = NAME.exec(name)?.groups;
   if (found?.['namespace'] === self.namespace) return !isAlive(Number(found['pid']), Number(found['startedMs']), self);

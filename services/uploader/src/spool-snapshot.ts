@@ -31,7 +31,7 @@ export interface SpoolOptions {
 }
 
 /**
- * Writes a snapshot to a file, and verifies its trailing hash. Each blob is not accessed again after the next blob has been requested.
+ * Writes a snapshot to a file, and verifies its trailing hash. The caller may reuse a blob's buffer as soon as the next blob is requested.
  * @throws EtcdOpsError SNAPSHOT_INCOMPLETE (the snapshot must be taken again), SPOOL_FULL, LIMIT_EXCEEDED, DISK_FAILED, and the errors of
  * the stream.
  */
@@ -88,7 +88,8 @@ async function copyAndHash(
 }
 
 /**
- * Hashes all data except the last 32 bytes received so far, and returns those bytes. At the end of the stream, they are the hash itself.
+ * Hashes all data except the last 32 bytes received so far, and returns those 32 bytes. At the end of the stream, they are the checksum
+ * that etcd appended.
  */
 function hashBehind(content: Hash, held: Buffer, blob: Buffer): Buffer {
   const ready = held.length + blob.length - TRAILER_BYTES;

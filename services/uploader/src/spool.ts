@@ -26,7 +26,8 @@ export class Spool implements AsyncDisposable {
 
   private constructor(root: string, directory: string, owner: SpoolOwner) {
     this.directory = directory;
-    // Also delete directories that other processes abandon later. Otherwise they would remain for as long as this process runs.
+    // Periodically delete the directories that other processes abandon while this process runs. They would otherwise remain until this
+    // process restarts.
     const touch = async (): Promise<void> => {
       await utimes(directory, new Date(), new Date());
       await sweep(root, owner);

@@ -63,7 +63,8 @@ export async function spoolFull(
   const { signal, progress } = options.context;
   const madeFor = JSON.stringify([anchor?.timeline, spec, packing.recipients?.fingerprints]);
   const earlier = kept.take(spec.name);
-  // A store in a local directory may already have moved the file away before writing the manifest failed.
+  // Check that the file still exists. If the store is a local directory, the earlier attempt may have moved the file there before it failed
+  // to write the manifest.
   const isUsable = earlier?.madeFor === madeFor && existsSync((earlier.packed ?? earlier.spooled).path);
   if (isUsable && isRetry(task, earlier, options)) return { ...earlier, taskId: task.id };
   await earlier?.[Symbol.asyncDispose]();
@@ -78,7 +79,7 @@ export async function spoolFull(
   const { source, spooled } = await takeSnapshot(path, anchor, { ...options, onWritten });
   progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
   const { clusterId, headRevision, stale } = source;
-  // If the file is compressed or encrypted, that step verifies the checksums while it reads the file.
+  // Skip the checksums here if the file is compressed or encrypted, because that step verifies them while it reads the file.
   const runs = packer === undefined ? spooled.runs : undefined;
   const checked = await checkFull({ path, runs, cluster: spec.name, anchor, headRevision, clusterId, stale, signal });
   const packed = await (packer?.finish(spooled.runs).catch((error: unknown) => {
@@ -100,8 +101,9 @@ export async function spoolFull(
 }
 
 /**
- * Returns whether a task may reuse an earlier snapshot. The scheduler retries a failed task under a new id, and the old snapshot is good
- * enough for that retry if deltas continue from it. Any other task may need writes that happened after the snapshot.
+ * Returns whether a task may reuse the snapshot of an earlier task. The scheduler retries a failed task under a new id, and the old
+ * snapshot is good enough for that retry if deltas continue from the snapshot. Any other task may need writes that happened after the
+ * snapshot.
  */
 function isRetry({ id, cause }: FullTask, { taskId }: SpooledFull, { spec, context }: SpoolFullOptions): boolean {
   return (

@@ -9,7 +9,7 @@ import { countKeys, type KeyCounts } from './count-keys.ts';
 import { SnapshotLimits } from './snapshot-limits.ts';
 import { spoolSnapshot, type SpooledSnapshot } from './spool-snapshot.ts';
 
-/** Facts about the member that the snapshot comes from. */
+/** Information about the member from which the snapshot is taken. */
 export interface SnapshotSource extends KeyCounts {
   clusterId: bigint;
   memberId: bigint;

@@ -2,9 +2,9 @@ import { readInventory, readDeltaEnd, type DeltaEntry, type ObjectStore, type Ti
 import type { CutPosition } from './delta-cutter.ts';
 
 /**
- * Returns true if the stream was trimmed beyond the recorded position. An uploader trims only what it has recorded, so there are two
- * possible causes. Either another uploader has just updated the position, or NATS has lost the newest position, because a power failure
- * discards data that was not yet synced to disk.
+ * Returns true if the event stream was trimmed beyond the recorded upload position. An uploader trims only messages up to a position that
+ * it has recorded, so there are two possible causes. Either another uploader has just updated the position, or NATS has lost the newest
+ * position. NATS can lose it in a power failure, which discards data that was not yet synced to disk.
  */
 export function isTrimmedBeyond(position: CutPosition, firstSequence: number): boolean {
   // The first message is normally the one after the position, or the one at the position, because trimming always keeps the last message.
@@ -40,7 +40,9 @@ function beginningOf({ record, deltas }: TimelineInventory): number {
   return record?.startedAtRevision ?? (deltas[0]?.first ?? 1) - 1;
 }
 
-/** Returns the delta that reaches farthest from a revision without a gap; `deltas` are sorted by their first revision. */
+/**
+ * Returns the last delta of the unbroken sequence that continues from the revision `from`. `deltas` must be sorted by their first revision.
+ */
 function lastDelta(deltas: readonly DeltaEntry[], from: number): DeltaEntry | undefined {
   let last: DeltaEntry | undefined;
   for (const delta of deltas) {

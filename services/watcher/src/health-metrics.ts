@@ -17,8 +17,8 @@ interface Health {
 }
 
 /**
- * Exports the health of the clusters that this process captures. An unknown value has no series, because both 0 and the last known value
- * would be misleading.
+ * Exports the health of the clusters that this process captures as metrics. The series of an unknown value is removed, because both 0 and
+ * the last known value would be misleading.
  */
 export class HealthMetrics {
   readonly #health = new Map<string, Health | undefined>();
@@ -63,7 +63,8 @@ export class HealthMetrics {
 
 function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
   const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
-  // The poll does not compute hashes, so `equal` can stay unknown. The gauge is 0 if the revisions of all voting members agree.
+  // The poll does not compute hashes, so it may stay unknown whether the members have equal data. The gauge for diverged members is 0 if
+  // the revisions of all voting members agree.
   const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',

@@ -4,7 +4,10 @@ import { HealthMetrics } from './health-metrics.ts';
 export type CaptureMetrics = ReturnType<typeof createCaptureMetrics>;
 
 const labels = { cluster: 'cluster' } as const;
-/** Only the process that captures a cluster exports its series. Other processes must not export zeros for that cluster. */
+/**
+ * Makes a metric export zeros only for the clusters that this process captures. Other processes must not export any series for those
+ * clusters.
+ */
 const zeros = 'expected';
 
 /** The watcher's metrics. */
@@ -104,7 +107,7 @@ function captureCounters(metrics: Metrics) {
   };
 }
 
-/** Exposes the series of a cluster that this process captures. */
+/** Starts exporting the metrics of a cluster that this process captures. */
 export function expectCapture(metrics: CaptureMetrics, cluster: string): void {
   for (const metric of Object.values(metrics)) if ('expect' in metric) metric.expect({ cluster });
 }

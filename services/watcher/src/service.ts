@@ -31,10 +31,14 @@ import { OpeningSlots } from './session/opening-slots.ts';
 import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
 import { spreadOf } from './fleet/spread.ts';
 
-/** Delay between releasing two clusters, so that other watchers can acquire the first cluster before shares are recalculated. */
+/**
+ * The delay between releasing two clusters, so that another watcher can acquire the first cluster before each watcher's share is
+ * recalculated.
+ */
 const YIELD_PAUSE_MS = 2_000;
 /**
- * After this time, a watcher acquires an unowned cluster even if that exceeds its share. It is longer than detecting a dead watcher takes.
+ * The time after which a watcher acquires an unowned cluster even if it already owns its share of the clusters. It is longer than the time
+ * needed to detect a dead watcher.
  */
 const UNOWNED_MS_MAX = 8_000;
 /** Maximum number of captures that may start at the same time, and the longest time for which a slow start may delay the next capture. */
@@ -50,10 +54,10 @@ const AUTH_PACE_MS = 20;
 const POLL_PACE_MS = 8;
 
 /**
- * Creates the watcher service, which captures every change of the clusters that this process owns into their event streams. Any number of
- * replicas can run.
- * @param fence How this process is fenced if etcd has diverged from the backups. The kind `file` is maintained only by a daemon's standby
- * election.
+ * Creates the watcher service. For each cluster that this process owns, it captures every change into the cluster's event stream. Any
+ * number of replicas can run.
+ * @param fence How this process is fenced if etcd has diverged from the backups. With the kind `file`, the fence is a file that only a
+ * daemon's standby election maintains.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
@@ -162,8 +166,8 @@ function claimsOf(options: {
 }
 
 /**
- * Manages a cluster whose deltas are turned off. The uploader claims the repository with the first full snapshot. After that, the writer
- * record must still be renewed, because nothing else shows that this daemon or fleet is running.
+ * Manages a cluster whose deltas are disabled. The uploader creates the writer record with the first full snapshot. This function then
+ * keeps renewing that record, because nothing else shows that this daemon or fleet is running.
  */
 async function manageWithoutDeltas(
   job: {
@@ -178,7 +182,8 @@ async function manageWithoutDeltas(
 ): Promise<void> {
   const { spec, claim, fence, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
-  // The highest-ranked watcher may be unable to reach the store.
+  // Normally the highest-ranked watcher renews the record. If only some watchers can serve the cluster, the others try too, because the
+  // highest-ranked watcher may be unable to reach the store.
   const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
   await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, fence, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
@@ -192,7 +197,10 @@ function disown(metrics: CaptureMetrics, cluster: string, isKnown: boolean): voi
   }
 }
 
-/** Returns whether the cluster's changes are captured. They are not if deltas are off, because no uploader would drain the stream. */
+/**
+ * Returns whether the cluster's changes are captured. They are not captured if deltas are disabled, because no uploader would empty the
+ * event stream.
+ */
 function isCaptured({ snapshots }: ClusterSpec): boolean {
   return snapshots.deltaPeriodMs > 0;
 }

@@ -5,7 +5,7 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 export const LINGER_MS_DEFAULT = 5;
 
-/** Settings with the same description share a line in docs/SETTINGS.md. */
+/** The shared descriptions of related settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const PLAIN = 'Maximum lag, in revisions and in bytes, at which capture catches up with a single watch.';
 const SEGMENTS =
   'Maximum lag, in revisions and in bytes, at which capture catches up with several short watches (segments). With a larger lag, it catches up from a full snapshot.';
@@ -15,7 +15,7 @@ const ANCHOR =
 const RECONNECT =
   'Delay before a failed capture is restarted: the initial delay, and the maximum delay after repeated failures.';
 
-/** The watcher's own settings: each limits memory, time or load. */
+/** The settings of the watcher. Each of them limits memory, time or load. */
 export const watcherSettings = z.object({
   frameBytesTarget: integerSetting({ min: 1, max: 64 * MIB, default: 384 * KIB }).describe(
     'Target size of a NATS message with captured changes. A message ends with the first revision that brings it to this size.',

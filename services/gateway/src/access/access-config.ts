@@ -19,7 +19,7 @@ const oidcSchema = z.strictObject({
   clientId: z.string().min(1),
   /** The file with the client secret. A public client has none, and is protected by PKCE alone. */
   clientSecretFile: z.string().min(1).exactOptional(),
-  /** The sign-in button shows this name. */
+  /** The name of the provider, which the sign-in button shows. */
   name: z.string().min(1).max(60).default('OpenID Connect'),
   /**
    * The scopes to request. The default is `openid profile email`, plus `groups` if grants name groups and the provider offers that scope.
@@ -27,7 +27,7 @@ const oidcSchema = z.strictObject({
   scopes: z.string().exactOptional(),
   userClaim: z.string().default('preferred_username'),
   groupsClaim: z.string().default('groups'),
-  /** Without `groups`, a grant applies to every user of the provider. */
+  /** The roles that the provider's users get. A grant without `groups` applies to every user of the provider. */
   grants: z.array(grantSchema.extend({ groups: z.array(z.string()).min(1).exactOptional() })),
 });
 export type OidcConfig = z.infer<typeof oidcSchema>;
@@ -41,7 +41,7 @@ export const accessConfigSchema = z
         rule({ en: 'must be an address and a port, such as 0.0.0.0:8443', zh: '必须是地址加端口，如 0.0.0.0:8443' }),
       )
       .default('127.0.0.1:8080'),
-    /** Browsers reach this server at this URL. */
+    /** The URL at which browsers reach this server. */
     url: z.url({ protocol: /^https?$/ }).exactOptional(),
     tls: z.strictObject({ certFile: z.string().min(1), keyFile: z.string().min(1) }).exactOptional(),
     /** The addresses or networks whose X-Forwarded headers are trusted. */
@@ -57,7 +57,10 @@ export const accessConfigSchema = z
       )
       .default([]),
     usersFile: z.string().min(1).exactOptional(),
-    /** The key that signs the cookies of all replicas in a fleet. Without it, each start generates a new key, which ends all sessions. */
+    /**
+     * The file with the key with which all gateway replicas of a fleet sign their cookies. Without it, the gateway generates a new key at
+     * each start, so a restart ends all sessions.
+     */
     sessionKeyFile: z.string().min(1).exactOptional(),
     idle: durationSchema('1h'),
     lifetime: durationSchema('12h').refine(

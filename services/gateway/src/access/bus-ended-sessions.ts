@@ -46,7 +46,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
           if (change.kind === 'put') this.#endings.set(change.entry.key, change.entry.value.atMs);
         }
       } catch {
-        // The next watch starts with all entries again, so nothing is missed.
+        // Ignore the error. The next watch delivers all entries again, so no sign-out is missed.
       }
     };
     await repeatEvery(follow, { everyMs: RETRY_MS, atOnce: true, signal });

@@ -1,7 +1,10 @@
 import { clusterToken, consoleUsers, type Bus, type ConsoleUser } from '@etcd-ops/bus';
 import type { User, Users } from './users.ts';
 
-/** How long a replica caches a user, and so may miss a change. Without the cache, every HTTP request would query NATS. */
+/**
+ * How long a replica caches a user. A change to the user may go unnoticed for this long. Without the cache, every HTTP request would query
+ * NATS.
+ */
 const FRESH_MS = 2_000;
 const KNOWN_MAX = 1_000;
 

@@ -1,6 +1,9 @@
 import type { User, Users } from './users.ts';
 
-/** Combines two user stores. If both have the same name, the first store wins. Users are saved to the first store. */
+/**
+ * Combines two user stores. If both have a user with the same name, the user in the first store is used. Users are saved to the first
+ * store.
+ */
 export class EitherUsers implements Users {
   readonly #first: Users;
   readonly #second: Users;

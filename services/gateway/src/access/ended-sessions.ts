@@ -4,7 +4,10 @@ export interface Ending {
   atMs: number;
 }
 
-/** Sessions that were signed out. A single server keeps them in memory, because a restart ends all of its sessions anyway. */
+/**
+ * Records which sessions were signed out. A gateway without replicas keeps this record in memory, because a restart ends all of its
+ * sessions anyway.
+ */
 export interface EndedSessions {
   /** Revokes sessions. It resolves once the revocation is certain to reach the other replicas. */
   end(ending: Ending): Promise<void>;

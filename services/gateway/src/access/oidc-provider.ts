@@ -77,14 +77,15 @@ export class OidcProvider {
     const hasMore = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
     const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
     const claims: Record<string, unknown> = { ...more, ...identity };
-    // Fall back to the email. Dex and Google often send no preferred_username, and their `sub` is meaningless in an audit log.
+    // Use the email address if there is no user name. Dex and Google often send no preferred_username, and their `sub` is meaningless in an
+    // audit log.
     const email = claims['email_verified'] === true ? claims['email'] : undefined;
     const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
     // Only groups with a grant are kept, because some users have hundreds and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
-    // For more than 200 groups, Microsoft Entra sends a link to its own API instead. See "Configure group claims for applications" in its
-    // manual.
+    // For a user with more than 200 groups, Microsoft Entra sends a link to its API instead of the groups. See "Configure group claims for
+    // applications" in its manual.
     const hasGroupOverage =
       Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
     return {
@@ -114,8 +115,8 @@ export class OidcProvider {
   }
 
   /**
-   * Exchanges the authorization code for tokens. A provider that lists both methods of client authentication may accept only the registered
-   * one.
+   * Exchanges the authorization code for tokens. A provider may list two methods of client authentication, but accept only the method that
+   * was registered for this client.
    */
   async #redeem(query: string, { state, nonce, verifier }: SignInSecrets) {
     const { authorizationCodeGrant } = await import('openid-client');
@@ -147,7 +148,8 @@ export class OidcProvider {
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
     const secret = clientSecretFile === undefined ? undefined : await readSecretFile(clientSecretFile);
-    // Basic authentication escapes `-`, `_` and `.` (RFC 6749, section 2.3.1), and Google does not unescape them.
+    // Basic authentication percent-encodes `-`, `_` and `.` in the client credentials (RFC 6749, section 2.3.1), and Google does not decode
+    // them.
     const authenticate: ClientAuth = (server, ...request) => {
       const isPost =
         way === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;

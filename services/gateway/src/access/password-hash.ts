@@ -7,13 +7,16 @@ interface Cost {
   p: number;
 }
 
-/** The scrypt cost. Of the settings in OWASP's Password Storage Cheat Sheet, this one needs 32 MiB, and the others up to 128 MiB. */
+/**
+ * The scrypt cost parameters. They are one of the settings in OWASP's Password Storage Cheat Sheet, and need 32 MiB of memory. The other
+ * settings there need up to 128 MiB.
+ */
 const COST: Cost = { ln: 15, r: 8, p: 3 };
 const HASH_BYTES = 32;
 const SALT_BYTES = 16;
-/** The format of passlib and of the PHC string format. */
+/** Matches a stored password hash, which has the PHC string format that passlib also uses. */
 const FORMAT = /^\$scrypt\$ln=(\d{1,2}),r=(\d{1,2}),p=(\d{1,2})\$([A-Za-z0-9+/]{16,64})\$([A-Za-z0-9+/]{43})$/;
-/** Highest accepted cost: 256 MiB. */
+/** The highest accepted value of `ln`. A hash with this cost needs 256 MiB of memory. */
 const LN_MAX = 18;
 
 /** Returns the hash with its salt and parameters, so that later versions can increase the cost. */

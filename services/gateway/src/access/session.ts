@@ -6,14 +6,14 @@ export interface Session {
   user: string | undefined;
   /** Returns whether the session has a permission on the cluster. Without `cluster`, a permission on any cluster is enough. */
   can(right: Right, cluster?: string): boolean;
-  /** Returns the highest role on the cluster, or without `cluster` on any cluster. */
+  /** Returns the session's highest role on the cluster. Without `cluster`, it returns the highest role on any cluster. */
   roleFor(cluster?: string): Role | undefined;
   /** Aborts when the session ends, because it expired, its user signed out, or the user's permissions changed. */
   ended: AbortSignal;
   endsAtMs?: number;
 }
 
-/** A request without a session. */
+/** The `Session` value of a request whose sender is not signed in. */
 export const ANONYMOUS: Session = {
   user: undefined,
   can: () => false,

@@ -10,7 +10,7 @@ export const userNameSchema = z
   .transform((name) => name.normalize('NFC'));
 
 export const userSchema = z.object({
-  /** This is the hash that `hashPassword` returns. */
+  /** The hash of the password, as `hashPassword` returns it. */
   password: z.string(),
   /** When the password last changed. Sessions that began earlier are invalid. */
   passwordChangedAt: z.iso.datetime(),

@@ -6,7 +6,10 @@ const FRESH_MS = 5_000;
 /** Interval of background refreshes, so that the first request after a pause does not find stale labels. */
 const REFRESH_MS = 60_000;
 
-/** Caches the labels of all clusters, for roles that are limited by label. While no restorer responds, the last known labels apply. */
+/**
+ * Caches the labels of all clusters. They are needed for roles that apply only to clusters with certain labels. While no restorer responds,
+ * the last known labels are used.
+ */
 export class ClusterLabels implements Disposable {
   readonly #lines: Pick<FleetLines, 'read'>;
   readonly #timer: NodeJS.Timeout;

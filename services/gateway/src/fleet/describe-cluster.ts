@@ -72,7 +72,9 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
   };
 }
 
-/** A task has ended if a result of its kind is at least as new as its last progress report. */
+/**
+ * Returns whether the task of a progress report has ended. It has if the last result of that kind of task is at least as new as the report.
+ */
 function hasEnded({ kind, at }: Progress, { last }: ClusterReport): boolean {
   const done = last[kind];
   return done !== undefined && Date.parse(done.at) >= Date.parse(at);
@@ -82,7 +84,10 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
   return { kind, state: 'running', at, bytesDone, ...(bytesTotal === undefined ? {} : { bytesTotal }) };
 }
 
-/** Returns the last task of each kind, newest first. A failed task that is being retried replaces the last successful one. */
+/**
+ * Returns the last task of each kind, newest first. If a task has failed and is being retried, it is listed instead of the last successful
+ * task.
+ */
 function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = report;
   const kinds = new Set([...Object.keys(last), ...failures.map(({ of }) => of).filter((of) => of !== 'capture')]);

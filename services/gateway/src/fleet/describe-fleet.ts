@@ -38,7 +38,7 @@ interface CachedTick {
 }
 
 const CACHED_TICKS_MAX = 1_000;
-/** The next tick is cached per schedule, because most clusters share one and computing it takes a millisecond. */
+/** Caches the next run time of each cron schedule. Computing it takes a millisecond, and most clusters share the same schedule. */
 const tickCache = new Map<string, CachedTick>();
 
 /** Returns when the next full snapshot is due, or undefined if none is scheduled. */
@@ -59,13 +59,16 @@ export type Describe = (error: EtcdOpsError) => FailureDescription;
 export interface Wording {
   describe: Describe;
   language: Language;
-  /** The flags with which a command reaches the fleet or daemon. */
+  /** The flags that a printed command needs to connect to the fleet or daemon. */
   flags: readonly string[];
 }
 
 const STATE_ORDER = Object.keys(CLUSTER_STATES);
 
-/** The event loop is released after this many clusters, because the browser requests the page's scripts at the same time. */
+/**
+ * The number of clusters to process before yielding to the event loop. The browser requests the page's scripts at the same time, and those
+ * requests must not wait.
+ */
 const CLUSTERS_IN_TURN = 100;
 
 /** Converts the reports of all clusters into the console's list, with the worst state first. */
@@ -96,7 +99,7 @@ export function describeServices(
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }
 
-/** Finds the alarm that a deletion problem describes. Restorers up to version 0.3 send only the newest alarm. */
+/** Finds the deletion alarm to which a reported problem refers. Restorers up to version 0.3 send only the newest alarm. */
 function alarmOf(
   { cluster, deletions }: ClusterReport,
   facts: object,
@@ -114,7 +117,10 @@ function alarmOf(
   };
 }
 
-/** Adds the open deletion alarm. It is separate from the state, because cluster and backups may be healthy after an accidental deletion. */
+/**
+ * Adds the unresolved deletion alarm to a cluster's row. The alarm is separate from the cluster's state, because the cluster and its
+ * backups may be healthy after an accidental deletion.
+ */
 function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): FleetCluster {
   if (deletions === undefined) return cluster;
   return { ...cluster, deletion: { ...deletions.newest, others: deletions.open - 1 } };
@@ -184,8 +190,8 @@ export function describeReport(
 }
 
 /**
- * Maps the first problem to `bad` (critical) or `look` (needs attention). The cluster's state cannot be used, because it may reflect a
- * warning and miss a critical problem.
+ * Returns the urgency of a cluster from its first problem: `bad` (critical) or `look` (needs attention). The cluster's state is not used,
+ * because the state may come from a warning even while there is a critical problem.
  */
 function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
   if (first === undefined) return 'fine';

@@ -3,12 +3,15 @@ import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@e
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
 /**
- * The extra cache time per cluster. A list of a thousand clusters takes a restorer 0.4 s, and leaves megabytes of garbage in this process.
- * Pages poll every 5 s.
+ * The time that each cluster adds to `FRESH_MS`. Pages poll every 5 s. Listing a thousand clusters takes a restorer 0.4 s, and creates
+ * megabytes of garbage in this process.
  */
 const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
-/** Up to this age, a stale listing is served while the next one is read. That takes a second for a thousand clusters on a busy machine. */
+/**
+ * Up to this age, a stale list is served while the next list is being fetched. Fetching takes a second for a thousand clusters on a busy
+ * machine.
+ */
 const USABLE_MS = 10_000;
 /** How often a request sets `confirm`, which makes the restorer check its oldest cached states against the stores. */
 const CONFIRM_MS = 30_000;

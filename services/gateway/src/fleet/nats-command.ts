@@ -1,7 +1,7 @@
 import { inboxPrefix } from '@etcd-ops/bus';
 import { composeCall } from '@etcd-ops/texts';
 
-/** A longer timeout for `nats req`. Its default of 5 s is shorter than the time a restorer may wait for a NATS leader election. */
+/** A longer timeout for `nats req`. The default of 5 s is shorter than the time that a restorer may wait for a NATS leader election. */
 const TIMEOUT_FLAG = ['--timeout', '60s'];
 
 /** The settings with which this console connects to NATS. They name the files of secrets, and do not contain the secrets. */
@@ -22,7 +22,8 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   // Under Compose, the command runs in `nats-box`, which has its own connection settings and cannot read the console's files.
   if (composeCall() !== undefined) return ['nats', 'req', subject, JSON.stringify(request), ...TIMEOUT_FLAG];
   const { user, passwordFile, tokenFile, nkey, creds } = reach;
-  // A NATS role may subscribe only to its own inbox. With an NKey or a credentials file, the console has the role `gateway`.
+  // Find the NATS role, because each role may subscribe only to its own inbox. With an NKey or a credentials file, the console has the role
+  // `gateway`.
   const role = user ?? ((nkey ?? creds) === undefined ? undefined : 'gateway');
   const options = Object.entries({
     server: reach.servers.join(','),

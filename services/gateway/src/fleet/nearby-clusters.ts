@@ -1,12 +1,15 @@
 import type { Live } from '@etcd-ops/actions/live';
 import type { Reads } from '@etcd-ops/actions/browse';
 
-/** Direct access to the clusters of a daemon on the console's own host, whose certificates and stores the console can use itself. */
+/**
+ * Direct access to the clusters of a daemon that runs on the same host as the console. The console can use that daemon's certificates and
+ * stores itself.
+ */
 export interface NearbyClusters {
   /** Reads the settings of a cluster. The other methods use the settings that were read last. */
   prepare(cluster: string): Promise<void>;
   live(cluster: string): Live | undefined;
-  /** Flags with which a command reaches the store, and the running cluster. */
+  /** Returns the flags that a printed command needs to connect to the store and to the running cluster. */
   flags(cluster: string): { store: readonly string[]; etcd: readonly string[] } | undefined;
   readonly snapshots: Pick<Reads, 'planSnapshot' | 'snapshot' | 'openSnapshot'>;
 }

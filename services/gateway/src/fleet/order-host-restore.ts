@@ -30,7 +30,8 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
-  // etcd derives the cluster ID from the token. A member restored to other data thus gets another ID, and the cluster rejects it.
+  // Include the restored state in the cluster token, from which etcd derives the cluster ID. A member that is restored to a different state
+  // then gets a different ID, and the other members reject it.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,
@@ -50,7 +51,7 @@ interface PlanContext extends CommandReach {
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
   const { cluster, order, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = order;
-  // The estimate is that of one member, because the hosts restore in parallel.
+  // Use the time estimate for one member, because the hosts restore in parallel.
   const facts = summarizePlan(plan, restoreMs);
   const { revision, timeline, continuesAt } = facts;
   const token = newClusterToken();

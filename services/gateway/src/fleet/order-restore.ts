@@ -16,8 +16,8 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
     initialCluster: initialCluster(order),
     dataDirs: members.map(({ name, dataDir }) => ({ member: name, dataDir })),
     ...(asFile === undefined ? {} : { snapshotFile: asFile }),
-    // Watching clients would miss changes if the revision went back below the one they remember. The bump also marks old revisions
-    // compacted.
+    // Bump the revision if requested. Watching clients would miss changes if etcd's revision fell below the last revision that they saw.
+    // The bump also marks the old revisions as compacted.
     ...(safeBump ? { safeBump } : {}),
   };
 }
@@ -40,10 +40,10 @@ export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'change
   });
 }
 
-/** The connection settings with which a printed command reaches a cluster's backups. */
+/** The connection settings that a printed command needs to access a cluster's backups. */
 export interface CommandReach {
   flags: readonly string[];
-  /** It is set if only the restorers of a fleet can reach the backups. */
+  /** The NATS settings. They are set if only the restorers of a fleet can access the backups. */
   nats?: NatsReach | undefined;
 }
 

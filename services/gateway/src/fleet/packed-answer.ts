@@ -5,8 +5,9 @@ import { joinEntries, readPages, viewAnswerSchema, type Bus } from '@etcd-ops/bu
 const decompress = promisify(gunzip);
 
 /**
- * Sends a NATS request to the restorer service, and joins the pages of its answer. Returns gzipped JSON, which `unpack` decodes.
- * @param onBegin Called at each progress message and page. `reader` is the endpoint of the replica that answers, if the page names it.
+ * Sends a NATS request to the restorer service, and joins the pages of the response. Returns gzipped JSON, which `unpack` decodes.
+ * @param onBegin Called for each progress message and each page. `reader` is the endpoint of the restorer replica that responds, if the
+ * page includes it.
  */
 export async function requestPacked(
   bus: Bus,

@@ -10,15 +10,15 @@ import { requestPacked, unpack } from './packed-answer.ts';
 /** The bytes reserved for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
 /**
- * The NATS connections on which a restorer has responded before. A later "no responders" error then means a restart, not missing
- * credentials.
+ * The NATS connections on which a restorer has responded before. On such a connection, a "no responders" error means that the restorers are
+ * restarting, and not that they have no etcd credentials.
  */
 const answered = new WeakSet<Bus>();
 
 export interface RemoteLiveOptions {
   /** The NATS connection of a user who may request writes to running clusters. */
   writer: Bus;
-  /** Flags with which a command reaches the same NATS. */
+  /** The flags that a printed command needs to connect to the same NATS. */
   flags: readonly string[];
 }
 
@@ -94,7 +94,7 @@ export class RemoteLive implements Live {
 
   readonly running: RunningKeys = {
     revision: async () => await this.#revision(),
-    // This is not needed in a fleet, where the watcher has already compared the cluster's keys with the backups.
+    // A fleet does not need this method, because its watcher has already compared the cluster's keys with the backups.
     readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
   };
 

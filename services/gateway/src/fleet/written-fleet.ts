@@ -26,8 +26,8 @@ export interface FleetResponseOptions {
 }
 
 /**
- * Caches the serialised and compressed list of clusters for all users. Their browsers poll every few seconds, and a thousand clusters take
- * 0.1 s to describe and 0.5 MB to send.
+ * Caches the serialised and compressed list of clusters for all users. Browsers poll the list every few seconds. For a thousand clusters,
+ * the list takes 0.1 s to build and is 0.5 MB in size.
  */
 export class FleetResponseCache {
   readonly #entries = new WeakMap<FleetReports, CacheEntry>();

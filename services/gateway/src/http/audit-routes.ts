@@ -22,7 +22,8 @@ export class RecentActions implements AuditTrail {
   #sequence = 0;
 
   add(line: AuditLine): void {
-    // Skip repeats. A page polls its value every few seconds, and anyone can cause rejected requests. Neither may push out other entries.
+    // Skip an entry that repeats the previous one. A page polls a key's value every few seconds, and anyone can send requests that are
+    // rejected. Such repeats must not push other entries out of the log.
     const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
     if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
     if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;

@@ -11,7 +11,7 @@ export interface AuditLine {
   /** The highest role that the user has for the cluster. */
   role?: Role;
   cluster?: string;
-  /** Method and route: `POST /api/v1/clusters/:cluster/live/writes`. */
+  /** The HTTP method and the route, such as `POST /api/v1/clusters/:cluster/live/writes`. */
   action: string;
   about?: AuditFacts;
   /** The outcome, which is `ok` or an error code. */
@@ -24,7 +24,7 @@ export type Audit = (line: AuditLine) => void;
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Whether requests to this route are audited. By default, they are if the route needs more than the permission `see`. */
+    /** Whether requests to this route are audited. By default, a route is audited if it needs a higher permission than `see`. */
     isAudited?: boolean;
   }
   interface FastifyRequest {

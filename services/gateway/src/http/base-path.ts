@@ -3,7 +3,10 @@ export function basePathOf(url: string | undefined): string {
   return url === undefined ? '' : new URL(url).pathname.replace(/(?<!\/)\/+$/, '');
 }
 
-/** Matches the gateway's own paths. They must not be shortened even if they start like the base path, such as a base of `/api`. */
+/**
+ * Matches the gateway's own paths. The base path must not be removed from them even if they start with it, as they do if the base path is
+ * `/api`.
+ */
 const OWN = /^\/(?:api\/v1\/|sign-in\/oidc)/;
 
 /** Removes the base path from a request's URL. Some proxies remove the base from a request, and others pass it on. */

@@ -13,7 +13,10 @@ declare module 'fastify' {
 }
 
 export interface StreamEvent {
-  /** The position of this event. A browser that reconnects sends the last position it received, which arrives as `after`. */
+  /**
+   * The position of this event in the stream. A browser that reconnects sends the last position that it received, which the source gets as
+   * `after`.
+   */
   id?: string | undefined;
   /** The event name. The default is `message`. */
   name?: string | undefined;
@@ -23,7 +26,7 @@ export interface StreamEvent {
 
 export interface EventStreamStart {
   after: string | undefined;
-  /** Aborts when the browser disconnects or the session ends. The source must then stop. */
+  /** Aborts when the browser disconnects or the session ends. The source of the events must then stop. */
   signal: AbortSignal;
 }
 
@@ -33,7 +36,10 @@ export interface EventStreamOptions {
 
 /** The heartbeat interval. It is shorter than the idle timeout of common proxies, such as the 60 s of nginx. */
 const HEARTBEAT_MS = 15_000;
-/** The maximum lifetime of a stream, which frees clients that stopped reading without disconnecting. Browsers reconnect automatically. */
+/**
+ * The maximum lifetime of a stream. The limit frees the streams of clients that stopped reading without disconnecting. Browsers reconnect
+ * automatically.
+ */
 const LIFETIME_MS = 3_600_000;
 const RECONNECT_MS = 2_000;
 const STREAMS_MAX = 24;
@@ -66,7 +72,8 @@ export function sendEvents(
     highWaterMark: 1,
   });
   signal.addEventListener('abort', () => void body.destroy(), { once: true });
-  // Listen on the raw response. The body closes only after its generator has ended, and the generator waits for this signal.
+  // Listen for `close` on the raw response instead of the body. The body closes only after its generator has ended, and the generator ends
+  // only after this handler has aborted the signal.
   reply.raw.once('close', () => {
     openStreams.set(session, openStreams.get(session)! - 1);
     closed.abort();

@@ -22,7 +22,7 @@ export interface FleetConnection {
   absence?: RefusalCode;
   /** The cached status reports of all clusters. */
   lines: FleetLines;
-  /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
+  /** The flags that a printed command needs to connect to the same NATS, such as `--nats nats://...`. */
   flags: readonly string[];
   /** The connection settings for a printed `nats` command. They are absent for a daemon's private NATS. */
   nats?: NatsReach | undefined;
@@ -30,7 +30,10 @@ export interface FleetConnection {
   nearby?: NearbyClusters | undefined;
 }
 
-/** Returns the connection flags for a command that the console prints: those of the cluster's store if known, or else those of NATS. */
+/**
+ * Returns the connection flags for a command that the console prints. These are the flags for the cluster's store if it is known, and
+ * otherwise the flags for NATS.
+ */
 export function commandReach(
   { flags, nats, nearby }: Pick<FleetConnection, 'flags' | 'nats' | 'nearby'>,
   cluster: string,

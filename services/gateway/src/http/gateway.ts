@@ -42,12 +42,12 @@ export interface GatewayOptions {
   fleet?: FleetConnection | undefined;
   /** The running clusters that this process connects to. The connections are closed with the server. */
   live?: ReadonlyMap<string, LiveCluster>;
-  /** An API server through which this process undeletes. */
+  /** The Kubernetes API server through which this process restores deleted objects. */
   kubeTarget?: KubeTarget | undefined;
   version: string;
   /** The directory of the built pages. Without it, only the API is served. */
   pages?: string | undefined;
-  /** The sign-in settings. Without them, only browsers on this machine that opened a one-time link have access. */
+  /** The sign-in settings. Without them, a browser has access only if it runs on this machine and has opened a one-time link. */
   signIn?: SignInOptions | undefined;
   audit?: Audit | undefined;
   describeFailure: DescribeFailure;
@@ -155,8 +155,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 /**
- * Returns access to the running clusters. A cluster to which this process has no direct connection is reached through the fleet's
- * restorers, if that is allowed. The NATS connection for that may be added to `fleet` later.
+ * Returns access to the running clusters. If this process has no direct connection to a cluster, it goes through the fleet's restorers,
+ * provided that this is allowed. The NATS connection to the restorers may be added to `fleet` later.
  */
 function liveClusters(own: ReadonlyMap<string, LiveCluster>, fleet: FleetConnection | undefined): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};

@@ -25,7 +25,7 @@ export interface Access extends Disposable {
 }
 
 /**
- * Rejects requests that have no session, or not the permission that their route needs.
+ * Rejects a request if it has no session, or if the session does not have the permission that the route needs.
  * @returns The permissions of all API routes, including routes that are registered later.
  */
 export async function guard(app: FastifyInstance, access: Access): Promise<readonly RouteRight[]> {

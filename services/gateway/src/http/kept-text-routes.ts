@@ -7,8 +7,8 @@ const KEPT_MAX = 1_000;
 const KEPT_MS = 3_600_000;
 
 /**
- * Routes that keep the text of a value search on the server, so that it survives a reload of the page. The browser must not store it,
- * because it may be part of a secret value.
+ * Routes that keep the text of a value search on the server, so that the text survives a reload of the page. The browser must not store the
+ * text, because it may be part of a secret value.
  */
 export function keptTextRoutes(): FastifyPluginAsyncZod {
   /** The search texts by user and id, oldest first. */

@@ -27,8 +27,9 @@ export class LinkAccess implements Access {
   }
 
   /**
-   * Prevents DNS rebinding and requests from other pages. An unknown Host header means that a foreign page resolved its own name to this
-   * machine. Sec-Fetch-Site reveals requests from pages on other ports of this machine, for which browsers send our cookie, too.
+   * Rejects DNS rebinding and requests from other pages. An unknown Host header means that another site has pointed its host name at this
+   * machine. Sec-Fetch-Site reveals requests from pages on other ports of this machine. Browsers send the console's cookie with those
+   * requests, too.
    */
   checkOrigin({ headers }: FastifyRequest): void {
     const name = (headers.host ?? '').replace(/:\d+$/, '').toLowerCase();
@@ -67,8 +68,8 @@ export class LinkAccess implements Access {
 }
 
 /**
- * Returns the cookie name. It includes the port, because browsers share cookies between ports, and two consoles would overwrite each
- * other's.
+ * Returns the cookie name, which includes the port. Browsers share cookies between ports, so two consoles on one machine would otherwise
+ * overwrite each other's cookie.
  */
 export function cookieName({ socket }: FastifyRequest): string {
   return `etcd-ops-${socket.localPort ?? 0}`;

@@ -57,7 +57,9 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
 }
 
 interface FollowOptions {
-  /** Called once per cause when the files cannot be used, so that the old certificate would expire. */
+  /**
+   * Called once per cause if the renewed TLS files cannot be used. The server then keeps the old certificate, which will eventually expire.
+   */
   onFailure?: ((error: unknown) => void) | undefined;
   everyMs?: number;
 }

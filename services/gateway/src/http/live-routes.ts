@@ -25,7 +25,7 @@ import { HttpProblem, type RefusalCode } from './refusal.ts';
 /** The maximum body size of a write. etcd accepts 1.5 MiB by default, and base64 and JSON make a request larger. */
 const WRITE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The running clusters that this server reaches. */
+/** The running clusters that this server can connect to. */
 export interface LiveClusters {
   get(cluster: string): Live | undefined;
   /** Returns the flags with which a command connects to a running cluster, even if the cluster is currently unreachable. */

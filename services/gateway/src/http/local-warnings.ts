@@ -5,7 +5,7 @@ import { languageOf } from './problems.ts';
 
 /**
  * Adds a hook that translates the `warnings` of a response into the language of the request. `warningFacts` has the id and the parameters
- * of each warning. Both may be nested in `moment`, which describes a point of the backups.
+ * of each warning. Both fields may also be nested in `moment`, which describes a point in time.
  */
 export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {

@@ -53,7 +53,9 @@ export function languageOf(accepted: string | undefined): Language {
   return first?.startsWith('zh') === true ? 'zh' : 'en';
 }
 
-/** The sign-in errors that occur while the browser is outside the console, so their error page links to the start page. */
+/**
+ * The sign-in errors that occur before the browser has returned to the console. Their error page has a link to the console's start page.
+ */
 const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
 /** Returns the error page for users without access. It has no styles, because loading them would need access. */

@@ -52,7 +52,7 @@ async function reportEnd(
   request: Pick<FastifyRequest, 'problemOf' | 'recordEnd'>,
   { lines, work }: { lines: PassThrough; work: Promise<UndeleteDone> },
 ): Promise<void> {
-  // This never resolves if the work fails before the response begins. Such a failure is audited like any other error.
+  // This promise never resolves if the work fails before the response begins. Such a failure is audited like any other error response.
   const answered = finished(lines).catch(() => undefined);
   const end = await work.catch((error: unknown) => ({ state: 'failed' as const, problem: request.problemOf(error) }));
   send(lines, end);

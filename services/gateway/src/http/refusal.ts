@@ -203,7 +203,10 @@ export class HttpProblem extends Error {
   }
 }
 
-/** Returns a `catch` handler that turns one error code into an HTTP problem, because its usual text is written for the command line. */
+/**
+ * Returns a `catch` handler that replaces the error `errorCode` with the HTTP problem `code`. This is for errors whose usual text is
+ * written for the command line.
+ */
 export function refuseFor(errorCode: ErrorCode, code: RefusalCode): (error: unknown) => never {
   return (error) => {
     throw isEtcdOpsError(error, errorCode) ? new HttpProblem(code) : error;

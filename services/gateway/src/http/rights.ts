@@ -5,7 +5,10 @@ import { HttpProblem } from './refusal.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** The permission that a session needs for this route, on the `:cluster` in its path if there is one. `nothing` needs no session. */
+    /**
+     * The permission that a session needs for this route. If the path has a `:cluster`, the permission must apply to that cluster. A route
+     * with `nothing` needs no session.
+     */
     needs?: Right | 'nothing';
   }
   interface FastifyRequest {
@@ -22,7 +25,8 @@ export interface RouteRight {
 }
 
 /**
- * Makes the start fail if an API route does not declare its permission. This applies to all routes that are registered after the call.
+ * Makes the server fail at startup if an API route does not declare its permission. This applies to all routes that are registered after
+ * the call.
  * @returns The list of API routes, which grows as routes are registered.
  */
 export function requireRights(app: FastifyInstance): readonly RouteRight[] {

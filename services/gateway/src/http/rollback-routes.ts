@@ -29,8 +29,8 @@ import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 /**
- * The routes that plan and apply a rollback of the running cluster's keys to a point in time. The plan carries a digest, encrypted by
- * `seal`, which the browser sends back to confirm exactly that plan.
+ * The routes that plan and apply a rollback of the running cluster's keys to a point in time. Each plan comes with a digest, which `seal`
+ * encrypts. The browser sends the digest back to confirm exactly that plan.
  */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
@@ -105,7 +105,7 @@ function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): Rollb
   return body.lastChange === true ? withoutMoment : request;
 }
 
-/** Opens the cluster and backups for a rollback, and returns the flags with which a command reaches both. */
+/** Opens the cluster and the backups for a rollback. Also returns the flags that a printed command needs to connect to both. */
 async function openContext(
   clusters: LiveClusters,
   place: MomentPlace,

@@ -20,7 +20,7 @@ import { describeSession } from './session-routes.ts';
 
 export interface SignInOptions {
   config: AccessConfig;
-  /** Without local users, only the OIDC provider signs users in. */
+  /** The store of local users. Without it, users can sign in only through the OIDC provider. */
   users?: Users | undefined;
   /** The store of revoked sessions. The default is in memory, which suits a single replica. */
   ended?: EndedSessions | undefined;
@@ -75,7 +75,8 @@ export class SignInAccess implements Access {
     const { ended, config } = options;
     const { sessionKeyFile } = config;
     const secret =
-      // Unless revocations are shared, each start needs a new key. Otherwise a restart would make revoked sessions valid again.
+      // Generate a new key at each start, unless revocations are stored outside this process. With the old key, a restart would make
+      // revoked sessions valid again.
       sessionKeyFile === undefined || ended === undefined
         ? randomBytes(KEY_LENGTH_MIN).toString('base64')
         : await readSecretFile(sessionKeyFile, KEY_LENGTH_MIN);
@@ -92,7 +93,7 @@ export class SignInAccess implements Access {
    * header come from programs, and are allowed. Go's `http.CrossOriginProtection` has the same rules.
    */
   checkOrigin({ method, url, headers, host }: FastifyRequest): void {
-    // Links from other sites may lead to the pages.
+    // Allow GET requests for the pages from any origin, so that links on other sites work.
     if (method === 'GET' && !url.startsWith('/api/')) return;
     const site = headers['sec-fetch-site'];
     if (site === 'same-origin' || site === 'none') return;

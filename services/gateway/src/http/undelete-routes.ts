@@ -93,7 +93,8 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
 async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
   const { reads, clusters, seal } = services;
   const kubeTarget = chosenKubeTarget(services, body);
-  // Compares with a later backup instead if the request names one (`now`), or if this server has no access to the cluster.
+  // Compare with a later backup instead of the running cluster if the request names such a backup (`now`), or if this server has no access
+  // to the cluster.
   if (kubeTarget === undefined && (body.now !== undefined || clusters.get(place.cluster) === undefined)) {
     const summary = await reads.planAgainstBackup(place, body);
     return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
@@ -101,12 +102,12 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
   return await withContext(services, { place, body }, async ({ context, flags, revision }) => {
     const asked = undeleteRequestAt(place, body);
     const { result, confirmation, kubeTargets } = await planUndelete(asked, context);
-    // The command reaches this console's API server by its kubeconfig.
+    // Leave `kubeTarget` out of the printed command, which connects to the same API server with a kubeconfig instead.
     const { kubeTarget: _name, ...withoutTarget } = asked;
     const request = kubeTarget === undefined ? asked : withoutTarget;
     return {
       ...summarizePlan(result),
-      // An API server has no revision of its own.
+      // An API server reports no etcd revision, so use the revision of the result in that case.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
       ...(kubeTarget?.mayWrite(place.cluster) !== false && sealPlan(seal, { confirmation, result })),
@@ -126,7 +127,8 @@ async function apply(
       request: undeleteRequestAt(place, body),
       confirmation: openConfirmation(services.seal, body.plan),
     };
-    // Send a first line to start the response and its audit entry, because a restorer continues to write even if this process exits.
+    // Send a first line now, which starts the response and writes the audit entry. The entry must exist early, because a restorer continues
+    // to write even if this process exits.
     if ('restorers' in context) send({ state: 'opening' });
     const { result } = await applyUndelete(approved, {
       ...context,
@@ -143,13 +145,13 @@ async function apply(
 interface RouteInput {
   place: MomentPlace;
   body: PlanRequest;
-  /** Set if the request is applied and not only planned. It names the user on whose behalf the keys are written. */
+  /** The user on whose behalf the keys are written. It is set only if the request is applied, and not if it is only planned. */
   writer?: { user: string | undefined };
 }
 
 interface OpenedContext {
   context: UndeleteContext;
-  /** The flags with which a command reaches the same backups and the same target. */
+  /** The flags that a printed command needs to connect to the same backups and the same target. */
   flags: readonly string[];
   /** The revision of the running cluster before the plan. */
   revision?: number | undefined;

@@ -6,7 +6,8 @@ import type { AuditFacts } from './audit.ts';
 import { HttpProblem } from './refusal.ts';
 
 /**
- * Rejects a label selector unless the user may read values. Labels are part of values, so a plan would confirm guesses about them.
+ * Rejects a label selector unless the user may read values. Labels are part of the values, so a user could otherwise guess a label and use
+ * a plan to check the guess.
  * @throws HttpProblem VALUES_HIDDEN if the request has a label selector, and the session may see only key names.
  */
 export function checkSelector({ selector }: { selector?: string }, session: Session, cluster: string): void {

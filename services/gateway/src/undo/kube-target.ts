@@ -5,9 +5,9 @@ const NAME_LENGTH_MAX = 63;
 /** A Kubernetes API server through which the console itself undeletes objects, without a restorer. */
 export interface KubeTarget {
   api: KubernetesApi;
-  /** The flags with which a command reaches the same API server. */
+  /** The flags that a printed command needs to connect to the same API server. */
   flags: readonly string[];
-  /** Whether the backups of a cluster may be written there. */
+  /** Returns whether objects from a cluster's backups may be written to this API server. */
   mayWrite: (cluster: string) => boolean;
 }
 

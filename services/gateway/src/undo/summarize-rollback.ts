@@ -3,13 +3,13 @@ import type { RollbackPlan } from '@etcd-ops/actions/rollback';
 import { keyNamer, summarizeNeeds } from '@etcd-ops/actions/undelete';
 import type { RollbackSummary } from '@etcd-ops/http-api';
 
-/** A summary lists this many changes of each action. */
+/** The maximum number of changes that a summary lists for each kind of action. */
 export const CHANGES_MAX = 100;
 const EXAMPLES_MAX = 12;
 
 /**
- * Condenses the plan of a rollback into counts and examples for the web console. `confirm` groups the deletions that need a confirmation of
- * their own, such as claims. `leftOut` groups the keys that stay unchanged by their reason.
+ * Condenses the plan of a rollback into counts and examples for the web console. `confirm` groups the deletions that need a separate
+ * confirmation, such as those of PersistentVolumeClaims. `leftOut` groups the keys that stay unchanged by the reason why they are left out.
  */
 export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
   const { changes, confirm = [], notFound, otherCluster } = result;

@@ -9,7 +9,7 @@ export type ComparedState = Pick<Moment, 'range' | 'versions'> & AsyncDisposable
 
 /** Provides the source's side of a mirror's comparison, from backups or from the running cluster. */
 export interface ComparedSource {
-  /** Returns what `open` needs; undefined when there is no such state any more. */
+  /** Finds a state of the source, and returns the argument for `open`. Returns undefined if that state no longer exists. */
   find(
     wanted: { kind: 'revision'; revision: number; timeline: number },
     options: { signal: AbortSignal },
@@ -18,11 +18,11 @@ export interface ComparedSource {
   open(point: object, signal: AbortSignal): Promise<ComparedState>;
   /** How many keys are compared at one revision before the comparison moves to a later revision. Default: all keys. */
   keysAtOnce?: number;
-  /** Whether this source cannot show when a key was deleted. */
+  /** True if this source cannot report when a key was deleted. */
   hidesDeletions?: boolean;
 }
 
-/** The running source, for a mirror that reads no backups. */
+/** Reads the source's side of a comparison from the running cluster. Mirrors that read no backups use this class. */
 export class ComparedCluster implements ComparedSource {
   readonly keysAtOnce = KEYS_AT_ONCE;
   readonly hidesDeletions = true;
@@ -39,7 +39,7 @@ export class ComparedCluster implements ComparedSource {
 
   async find({ revision }: { revision: number }): Promise<{ revision: number } | undefined> {
     try {
-      // etcd refuses a compacted revision for any key.
+      // Read a single key to check that the revision still exists. etcd refuses a read at a compacted revision, whatever the key is.
       await this.#at(watchedRange(this.#prefix).key, revision);
       return { revision };
     } catch (error) {

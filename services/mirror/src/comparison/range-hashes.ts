@@ -2,11 +2,11 @@ import { createHash, hash } from 'node:crypto';
 
 /** The fields by which a mirror compares a key between source and target. */
 export interface KeyDigest {
-  /** This is the key's name at the target. */
+  /** The name of the key at the target. */
   key: Buffer;
-  /** Hash of its value. */
+  /** The hash of the key's value. */
   value: string;
-  /** This is the lease id at the target, or 0n for none. */
+  /** The id of the key's lease at the target, or 0n if the key has no lease. */
   lease: bigint;
 }
 
@@ -17,9 +17,9 @@ export interface RangeHash {
   hash: string;
 }
 
-/** A range whose contents differ, with what the other side has in it. */
+/** A key range whose contents differ between the two clusters, with the keys that `unequalRanges` found in it. */
 export interface UnequalRange {
-  /** If it is undefined, the range begins at the first key. */
+  /** The start of the range, or undefined if the range begins at the first key. */
   from: Buffer | undefined;
   end: Buffer | undefined;
   found: KeyDigest[];
@@ -32,7 +32,9 @@ export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDige
   return { key: Buffer.from(key), value: hash('sha256', value, 'base64'), lease };
 }
 
-/** Divides the keys of one side into ranges, and hashes each. The last range is open-ended, and exists even without keys. */
+/**
+ * Divides the keys of one cluster into ranges, and hashes each range. The last range is open-ended, and is returned even if it has no keys.
+ */
 export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange = KEYS_A_RANGE): Promise<RangeHash[]> {
   const ranges: RangeHash[] = [];
   let open: KeyDigest[] = [];
@@ -47,8 +49,9 @@ export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange =
 }
 
 /**
- * Compares the keys of the other side with the hashes, and yields the ranges that differ. A range with many more keys than it should have
- * comes in several parts. `onReached` is called with the end of each range or part, and the number of keys found in it.
+ * Compares the keys of one cluster with the range hashes of the other cluster, and yields the ranges that differ. A range with many more
+ * keys than expected is yielded in several parts. `onReached` is called with the end of each range or part, and the number of keys found in
+ * it.
  */
 export async function* unequalRanges(
   ranges: readonly RangeHash[],

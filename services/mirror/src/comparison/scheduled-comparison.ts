@@ -36,7 +36,7 @@ export interface ScheduledComparisonOptions {
   /** Name of the mirror at the target. */
   name: string;
   mapping: KeyMapping;
-  /** This client reaches the target cluster. */
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   source: ComparedSource;
   /** Time from one comparison to the next. */
@@ -49,18 +49,18 @@ export interface ScheduledComparisonOptions {
 
 /** The delay before the first comparison after a start, and before a failed comparison is retried. */
 const PAUSE_MS = 60_000;
-/** How long to wait for a revision to appear in the backups, which happens with the next delta. */
+/** How long to wait for a revision to appear in the backups. It appears when the next delta is uploaded. */
 const STORED_WAIT_MS = 15 * 60_000;
 const STORED_POLL_MS = 1_000;
 const STORED_POLL_MS_MAX = 30_000;
-/** Longer keys are cut in the record. */
+/** The maximum length of a key name in the stored result of a comparison. Longer names are truncated. */
 const NAME_LENGTH_MAX = 500;
 
 /** A revision of the source and a revision of the target that should have the same contents. */
 interface MatchingRevisions {
   checkpoint: Checkpoint;
   targetRevision: number;
-  /** How `source` names the state. */
+  /** The state of the source, as `ComparedSource.find` returned it. */
   point: object;
   /** Maps each lease id of the source to its lease id at the target. */
   leases: ReadonlyMap<bigint, bigint>;
@@ -71,7 +71,7 @@ type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
 
 /**
  * Periodically compares source and target while the mirror runs. It hashes the key ranges of one state of the source, and then slowly reads
- * the target at the matching revision. It writes only its result.
+ * the target at the matching revision. It writes nothing except the result of the comparison.
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
@@ -106,7 +106,7 @@ export class ScheduledComparison {
       metrics.compared(last);
       // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The time of the last comparison is stored.
       const leftMs = last.atMs + periodMs - clock.now();
-      // A time in the future comes from a clock that was wrong.
+      // If the last comparison seems to be in the future, a clock was wrong, so do not wait.
       if (leftMs > 0 && leftMs <= periodMs) return leftMs;
     }
     const compared = await this.#compare();
@@ -175,7 +175,10 @@ export class ScheduledComparison {
     );
   }
 
-  /** Compares the keys from `from` on. Returns the first one that it did not reach, because the target compacted its revision. */
+  /**
+   * Compares the keys, starting at `from`. Returns the first key that is still to be compared, for example because the target compacted the
+   * revision during the read. Returns `end` if no key is left.
+   */
   async #compareFrom(
     from: Buffer | undefined,
     pair: MatchingRevisions,
@@ -183,7 +186,7 @@ export class ScheduledComparison {
   ): Promise<Buffer | undefined | 'end'> {
     const { source, signal } = this.#options;
     const open = async (): Promise<ComparedState> => await source.open(pair.point, signal);
-    /** The first key that is left to a later revision. */
+    /** The first key that this call does not compare. The comparison continues from this key at a later revision. */
     let rest: Buffer | undefined;
     const hashes = await (async () => {
       // The source state is closed before the slow read of the target, because an open state can use gigabytes of disk space.
@@ -227,7 +230,7 @@ export class ScheduledComparison {
     }
   }
 
-  /** Whether the last change of a key was left out on purpose. */
+  /** Returns whether the user told the mirror to skip the last change of a key. */
   async #isSkipped(moment: ComparedState, key: Buffer, { skips, checkpoint }: MatchingRevisions): Promise<boolean> {
     if (skips.length === 0) return false;
     const { mapping } = this.#options;
@@ -236,7 +239,7 @@ export class ScheduledComparison {
       const { changes } = withoutSkipped({ revision, changes: [change], observedMs: 0 }, { skips, mapping });
       return changes.length === 0;
     }
-    // The deletion of the key may be one of the skips.
+    // The source has no version of the key. The key may have been deleted there, and the user may have skipped that deletion.
     return this.#options.source.hidesDeletions === true && mayHaveKept(key, checkpoint.revision, { skips, mapping });
   }
 
@@ -253,7 +256,8 @@ export class ScheduledComparison {
     };
     for await (const { key, value, lease } of moment.range(range)) {
       const mapped = mapping.toTarget(key);
-      // -1n stands for a lease without a counterpart, and so gives a difference: etcd itself assigns no negative ids.
+      // Use -1n if the source's lease has no counterpart at the target. etcd assigns no negative lease ids, so the key is then reported as
+      // different.
       const targetLease = lease === 0n || checkpoint.leases === 'none' ? 0n : (leases.get(lease) ?? -1n);
       if (mapped !== undefined) yield digestOf(mapped, value, targetLease);
     }

@@ -7,8 +7,9 @@ const STARTUP_REASONS = ['Starting', 'FirstBackup'];
 const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
 
 /**
- * Returns the Kubernetes Events for a status update of an EtcdBackup: one for each change of the conditions Ready and Proven, and a warning
- * for each new problem. A replica that has just become the leader can find the earlier problems only in the text of the status.
+ * Returns the Kubernetes Events for a status update of an EtcdBackup. There is one Event for each change of the conditions Ready and
+ * Proven, and a warning for each new problem. A replica that has just become the leader has no list of the earlier problems, so it searches
+ * the text of the old status for them.
  */
 export function backupEvents(
   {

@@ -21,7 +21,10 @@ import { backupStatus } from './backup-status.ts';
 import { judgeBackup, type BackupFacts, type BackupProblem } from './judge-backup.ts';
 import { findRepair } from './running-repair.ts';
 
-/** The operator polls the state of the whole fleet every second. The interval grows to ten seconds for a thousand backups. */
+/**
+ * The minimum interval at which the operator polls the state of the whole fleet. The interval grows to ten seconds for a thousand
+ * EtcdBackups.
+ */
 const POLL_MS_MIN = 1_000;
 const POLL_MS_EACH = 10;
 /** Statuses are left unchanged while the restorers are unreachable for less than this time, for example during an upgrade. */
@@ -31,7 +34,10 @@ const SILENCE_MS_MAX = 30_000;
  * backups.
  */
 const LIST_AGE_MS_MAX = 10 * 60_000;
-/** Limits the whole fleet to four listings a second. Within that limit, a growing range is listed each time its status is written. */
+/**
+ * The time between two listings of a store, which limits the whole fleet to four listings a second. Within that limit, a repository whose
+ * restorable range is growing is listed for each status update.
+ */
 const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
 /** An unchanged status is written again every minute to show that it is current. The whole fleet makes at most one such write a second. */
@@ -42,11 +48,14 @@ interface Observed {
   /** The latest status report of the cluster, from the restorer service. */
   line: ClusterReport;
   storedUntilMs?: number | undefined;
-  /** The last listing of the store. `mark` is its cache key, which changes with the spec, the last full snapshot and the timeline. */
+  /**
+   * The last listing of the store. `mark` is the listing's cache key, which changes whenever the spec, the last full snapshot or the
+   * timeline changes.
+   */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The cache key of the listing that is queued, running or being retried. */
   listing?: string | undefined;
-  /** These are the problems in the last status that this replica wrote. */
+  /** The problems in the last status that this replica wrote. */
   problems?: BackupProblem[] | undefined;
   /** The time of the full snapshot after which a test restore was last requested. */
   proofAskedFor?: string | undefined;
@@ -79,7 +88,7 @@ export class BackupObserver {
     return isServed ? this.#operator.context.clusters.get(name) : undefined;
   }
 
-  /** Returns the members of a backup's etcd as its watcher last saw them. */
+  /** Returns the etcd members of an EtcdBackup, as the watcher service last saw them. */
   reportedMembers({ metadata }: EtcdBackup): EtcdFacts['members'] {
     return this.#observed.get(clusterOfBackup(metadata))?.line.capture?.etcd?.members ?? [];
   }
@@ -231,8 +240,8 @@ export class BackupObserver {
   }
 
   /**
-   * Requests a test restore after each full snapshot until some revision has been verified. The scheduled test restore may not run for a
-   * day, and the first full snapshot has nothing to be compared with.
+   * Requests a test restore after each full snapshot, until a test restore has verified some revision. The scheduled test restore may be up
+   * to a day away. One request is not always enough, because the first full snapshot has nothing to be compared with.
    */
   #askForFirstProof({ spec }: EtcdBackup, observed: Observed): void {
     const { cluster, last, proven } = observed.line;

@@ -18,7 +18,10 @@ import { allows, storeIdentity, storeNameOf } from './store-of.ts';
 import { openUnregisteredStore } from './unregistered-store.ts';
 
 const CONCURRENCY_MAX = 8;
-/** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet resyncs three EtcdBackups per second. */
+/**
+ * The minimum time between two reconciliations of an unchanged EtcdBackup. They are needed because Secrets are not watched. A large fleet
+ * reconciles three EtcdBackups per second.
+ */
 const RESYNC_MS_MIN = 30_000;
 const RESYNC_MS_PER_BACKUP = 333;
 /**
@@ -68,7 +71,8 @@ export class BackupRegistrar {
       work,
     });
     backups.followSpecs(({ metadata }) => queue.add(keyOf(metadata)));
-    // Changing an annotation does not increase `metadata.generation`, so every update is followed.
+    // Reconcile after every update, and not only after a change of the spec. Changing an annotation does not increase
+    // `metadata.generation`.
     backups.follow((backup) => {
       const isAwaited = this.acceptanceOf(backup)?.reason === 'StoreChanged';
       if (isAwaited && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
@@ -82,7 +86,8 @@ export class BackupRegistrar {
         }
       }
     });
-    // Finds resources that were deleted while no replica was the leader, and clusters that a command has changed.
+    // Also follow the cluster specs in NATS. That finds EtcdBackups that were deleted while no replica was the leader, and specs that a
+    // command has changed.
     const unsubscribe = context.clusters.subscribe(({ kind, spec }) => {
       const name = backupOfCluster(spec);
       if (name !== undefined && (kind !== 'added' || backups.get(name) === undefined)) queue.add(keyOf(name));
@@ -206,7 +211,7 @@ export class BackupRegistrar {
     }
     const isChanged = !isDeepStrictEqual(stored?.value, spec);
     if (isChanged) {
-      // The permissions and the event stream are created before a service can see the new spec. The old permissions are removed afterwards.
+      // Create the permissions and the event stream before any service can see the new spec. Remove the old permissions only afterwards.
       const coming = `${name} next`;
       try {
         await this.#grants.set(coming, spec);
@@ -224,7 +229,10 @@ export class BackupRegistrar {
     return isChanged;
   }
 
-  /** Keeps the last valid spec running after an invalid edit, if its store and endpoints are still allowed. Returns whether it was kept. */
+  /**
+   * Handles an invalid edit of an EtcdBackup. The last valid spec stays in effect if its store and endpoints are still allowed. Returns
+   * whether that spec was kept.
+   */
   async #keepOrUnregister(backup: EtcdBackup, { reason }: ConditionError): Promise<boolean> {
     const { context, stores } = this.#operator;
     const { namespace } = backup.metadata;
@@ -246,8 +254,9 @@ export class BackupRegistrar {
   }
 
   /**
-   * Removes the cluster from the fleet. An uploader then uploads the last changes and removes the event stream. An EtcdBackup that is
-   * created again resumes from its repository. Only `delete` releases the repository, so that a fenced daemon or fleet can take it over.
+   * Removes the cluster from the fleet. An uploader then uploads the last changes and removes the event stream. If the EtcdBackup is
+   * created again, it continues its repository. With `delete`, the repository is also released, so that a fenced daemon or fleet can take
+   * it over. With `suspend`, it is not released.
    */
   async #unregister(name: string, how: 'delete' | 'suspend'): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
@@ -260,7 +269,8 @@ export class BackupRegistrar {
 }
 
 /**
- * Refuses a changed store location unless an annotation confirms it, because tasks and retention would lose the existing backups.
+ * Refuses a changed store location unless an annotation confirms the change. After such a change, tasks and retention no longer find the
+ * existing backups.
  * @throws ConditionError
  */
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {

@@ -63,8 +63,8 @@ function proofOf(line: ClusterReport | undefined): Finding {
 }
 
 /**
- * Takes the restorable range from a listing of the repository. The uploader's position is not used, because it may lie after a gap whose
- * full snapshot is not reported yet.
+ * Takes the restorable range from a listing of the repository. The last uploaded revision is not used, because it may come after a gap. The
+ * revisions after a gap need a new full snapshot, which may not have been reported yet.
  */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;
@@ -78,7 +78,7 @@ function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable']
   };
 }
 
-/** Returns how far the stored backups (`durable`) are behind etcd, as its watch (`capture`) last saw it. */
+/** Returns how far the uploaded backups (`durable`) are behind the last revision that the watcher saw in etcd (`capture`). */
 function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
   if (line === undefined || storedUntilMs === undefined) return {};
   const { capture, durable } = line;

@@ -15,7 +15,7 @@ import { storeSpecOf } from './store-of.ts';
 export const STORE_LABEL = `${GROUP}/store`;
 const WEEK_MS = 7 * 86_400_000;
 
-/** Fields of a cluster's spec that have another name in the resource. */
+/** Maps the fields of a cluster spec to their names in the EtcdBackup, where the names differ. */
 const FIELD_NAMES: Readonly<Record<string, string>> = {
   'snapshots.schedule': 'schedule',
   endpoints: 'etcd.endpoints',
@@ -92,7 +92,7 @@ function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
   return { ...counts, pointInTimeWindowMs: msOf(pointInTimeWindow), keepWithinMs: msOf(keepWithin) };
 }
 
-/** What is needed to find the Secrets of a resource. A restore without an EtcdBackup names them itself. */
+/** The inputs for finding the Secrets of a resource. A restore task without an EtcdBackup names its Secrets in its own spec. */
 interface DeclaredSecrets extends Pick<Declaration, 'keysOf'> {
   backup: { metadata: EtcdBackup['metadata']; spec: { etcd: Pick<EtcdBackup['spec']['etcd'], 'tls'> } };
 }

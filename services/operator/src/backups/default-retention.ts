@@ -11,8 +11,8 @@ interface Known {
 }
 
 /**
- * Applies the retention policy of `preset=recommended` to a spec that sets none, if its repository is new or already uses that policy. The
- * repository is checked because a newly created EtcdBackup may continue old backups.
+ * Applies the retention policy of `preset=recommended` to a spec that has no policy. This happens only if the repository is new or already
+ * uses the recommended policy. The repository must be checked, because even a newly created EtcdBackup may continue old backups.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withRecommendedRetention(spec: ClusterSpec, known: Known): Promise<ClusterSpec> {

@@ -26,7 +26,7 @@ export interface BackupFacts {
   listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
   /** All changes before this time are known to be uploaded. */
   storedUntilMs?: number | undefined;
-  /** The EtcdTask that has stopped members on purpose, if any. The problems that it causes are not reported. */
+  /** The EtcdTask that has stopped members on purpose, if any. The problems that this task causes are not reported. */
   repair?: Repair | undefined;
   operatorNamespace: string;
 }
@@ -63,7 +63,7 @@ export interface BackupProblem {
 interface Judgement {
   ready: Finding;
   healthy: Finding;
-  /** Lists the problems that no running task explains. It is absent if they are unknown. */
+  /** The problems that are not caused by a running task. The list is absent if the problems are unknown. */
   problems?: BackupProblem[];
 }
 
@@ -82,7 +82,8 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
   const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
   const { state } = clusterState(all, line, nowMs);
-  // The uploader records its position shortly before the first full snapshot is complete.
+  // Detect a new backup whose first full snapshot is unfinished. The uploader records its position shortly before that snapshot is
+  // complete.
   const isNew =
     line.last['full'] === undefined &&
     listed?.range === undefined &&
@@ -137,9 +138,9 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
 }
 
 /**
- * Derives the condition Ready from the cluster's state, and then from two health checks of the repository. `chain`: the store has a full
- * snapshot and unbroken deltas after it. `history`: the backups end near this etcd's current revision. A problem `obscures` a check if it
- * prevents the check from being evaluated.
+ * Derives the condition Ready from the cluster's state, and then from two health checks of the repository. The check `chain` passes if the
+ * store has a full snapshot and unbroken deltas after it. The check `history` passes if the backups end near this etcd's current revision.
+ * A problem `obscures` a check if it prevents the check from being evaluated.
  */
 function verdictOf(
   state: ClusterState,
@@ -169,7 +170,7 @@ function verdictOf(
   return { status, reason: state === 'fine' && critical !== undefined ? reasonOf(critical.id) : ofState };
 }
 
-/** Returns why backups without a known fault cannot be called current yet. */
+/** Returns why the backups cannot be reported as current yet, although no problem is known. */
 function missingEvidence(
   { capture, schedules, durable, repository }: ClusterReport,
   { accepted, listed }: BackupFacts,
@@ -223,8 +224,8 @@ function reasonOf(id: string): string {
 }
 
 /**
- * Returns a key for a problem that changes whenever its alert would be sent again. In the problem's rule, `per` names the field that
- * distinguishes two problems of one kind. `extent` names the field that shows how far a problem has spread, such as `members`.
+ * Returns a key for a problem. The key changes whenever the problem's alert would be sent again. In the problem's rule, `per` names the
+ * field that distinguishes two problems of one kind. `extent` names the field that shows how far a problem has spread, such as `members`.
  */
 function keyOf(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);

@@ -114,8 +114,8 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
 }
 
 /**
- * Returns the advice for a repository that another daemon or fleet writes to. Until this backup is fenced, it is unknown whether the other
- * one still runs.
+ * Returns the advice for a repository that another daemon or fleet writes to. Until this EtcdBackup is fenced, it is unknown whether the
+ * other daemon or fleet is still running.
  */
 function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
   const rehearsal =
@@ -168,8 +168,8 @@ function acceptance(pin: string | undefined, { backup }: RemedyContext): string 
 }
 
 /**
- * Returns the command that creates a restore task. The StatefulSet's name is guessed from a pod or else the Service, and the task's plan
- * checks it.
+ * Returns the command that creates a restore task. The StatefulSet's name is guessed from a pod name, or else from the Service name. The
+ * task checks the name when it makes its plan.
  */
 function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: number; revision: number }): string {
   const pod = members.map(podOf).find((name) => name !== undefined);

@@ -49,8 +49,8 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
 }
 
 /**
- * Confirms a pending retention change. The annotation contains the time at which that change takes effect, so it cannot confirm a later
- * change.
+ * Confirms a pending retention change. The annotation must contain the time at which that change takes effect, so an old annotation cannot
+ * confirm a later change.
  */
 async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
@@ -63,7 +63,7 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
   const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
   if (confirmed.length === 0) return;
   await endHeldRetentions(store, cluster, confirmed);
-  // Refreshes the restorers, which would otherwise show the warning until they next read the repository.
+  // Make the restorers read the repository again. Otherwise they would report the pending change until their next regular read.
   await askFleetPage(context.ops, { after: undefined, confirm: cluster });
 }
 

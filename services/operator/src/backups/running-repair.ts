@@ -16,7 +16,10 @@ export interface Repair {
   endedMs: number | undefined;
 }
 
-/** Returns whether a problem is expected during the task. Problems of other members, and those that began after the task, are not. */
+/**
+ * Returns whether a problem is an expected effect of the task. Problems of other members are not expected, and neither are problems that
+ * began after the task ended.
+ */
 export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
   if (Date.parse(problem.since ?? '') > endedMs) {
     return false;
@@ -30,7 +33,10 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
   );
 }
 
-/** Finds the running or just finished task that has stopped members of an EtcdBackup's etcd. A restore from another backup counts, too. */
+/**
+ * Finds the running or just finished task that has stopped members of an EtcdBackup's etcd. This includes a task that restores this etcd
+ * from the backups of another cluster.
+ */
 export function findRepair(
   tasks: readonly EtcdTask[],
   { metadata }: EtcdBackup,

@@ -23,9 +23,9 @@ interface RoleOrBinding {
 
 /** The Secrets of one namespace that are needed for one use. */
 interface Grant {
-  /** The names of the Secrets that each holder needs. */
+  /** The names of the Secrets that each holder, such as a cluster, needs. */
   needs: Map<string, string[]>;
-  /** The Role's Secret names, joined by commas. Undefined if there is no Role, and empty if it must be written again. */
+  /** The Role's Secret names, joined by commas. It is undefined if there is no Role, and empty if the Role must be written again. */
   secrets?: string | undefined;
   /** The RoleBinding's service accounts, in the same form as `secrets`. */
   accounts?: string | undefined;
@@ -41,7 +41,7 @@ interface Grant {
  */
 export class SecretGrants {
   readonly #operator: Operator;
-  /** By `<namespace>/<use>`. */
+  /** The state of each Role, by `<namespace>/<use>`. */
   readonly #grants = new Map<string, Grant>();
   readonly #placesByHolder = new Map<string, string[]>();
   readonly #compared = Promise.withResolvers<void>();
@@ -74,7 +74,10 @@ export class SecretGrants {
     this.#compared.resolve();
   }
 
-  /** Records which Secrets the holder needs. Returns the keys of its old and new Roles, which may have to be updated. */
+  /**
+   * Records which Secrets the holder needs. Returns the keys of the Roles that the holder used before or uses now, because those Roles may
+   * have to be updated.
+   */
   #recordNeeds(holder: string, spec: ClusterSpec | undefined): string[] {
     const before = this.#placesByHolder.get(holder) ?? [];
     for (const place of before) this.#grantAt(place).needs.delete(holder);
@@ -126,12 +129,17 @@ export class SecretGrants {
     }
   }
 
-  /** Checks the owner reference. Objects that earlier versions created have none, and are written again. */
+  /**
+   * Returns whether an object has the expected owner reference. Objects that earlier versions created have no owner reference, and are
+   * written again.
+   */
   #isOwned({ metadata: { ownerReferences = [] } }: RoleOrBinding): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 
-  /** Updates the Role and RoleBinding for one namespace and use. Writes are serialised, and each applies the latest needs. */
+  /**
+   * Updates the Role and RoleBinding for one namespace and use. The writes run one at a time, and each writes the newest list of Secrets.
+   */
   #write(place: string): Promise<void> {
     const grant = this.#grantAt(place);
     const written = grant.writing.then(async () => {

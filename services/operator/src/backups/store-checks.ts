@@ -18,7 +18,7 @@ import { storeSpecOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 4;
 const RECHECK_PERIOD_MS = 5 * 60_000;
-/** A failed check is retried after half the time for which it has been failing. */
+/** The minimum delay before a failed check is retried. The actual delay is half the time for which the check has been failing. */
 const RETRY_MS_MIN = 2_000;
 const TIMEOUT_MS = 10_000;
 /** The folder that the check lists. No repository has this name, so the listing is empty however large the bucket is. */

@@ -2,8 +2,8 @@ import type { ObjectStore, StoreSpec } from '@etcd-ops/core';
 import { withLocalCredentials, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Keeps the local files of a Secret for an hour. If no registered cluster refers to the Secret, they would otherwise be deleted while in
- * use.
+ * An option that keeps the local copies of a Secret's files for an hour. If no registered cluster refers to the Secret, the files would
+ * otherwise be deleted while they are in use.
  */
 export const UNREGISTERED_SECRET = { keepMs: 3_600_000 };
 

@@ -57,7 +57,10 @@ export function describeFailure(failure: Failure, ofTask?: Surface): string {
   return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
-/** Describes an error for a condition. Only our own messages and those of the API server are shown, because others may quote a secret. */
+/**
+ * Describes an error for a condition. Only the messages of etcd-ops and of the API server are shown, because other messages may contain a
+ * secret.
+ */
 export function describeThrown(error: unknown, ofTask?: Surface): string {
   return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), ofTask);
 }

@@ -67,7 +67,7 @@ export function resourceSurface(moment?: string): Surface {
   };
 }
 
-/** Renders the message of a failure, and its own remedy, for a resource. */
+/** Renders the message and the remedy of a failure so that they name the fields of a resource instead of flags. */
 export function failureOn(say: Surface, failure: Failure): Failure {
   if (!Object.hasOwn(ERROR_CODES, failure.code)) return failure;
   if (failure.facts?.['speaks'] === 'tls') return { ...failure, remedy: SET_TLS };
@@ -76,7 +76,7 @@ export function failureOn(say: Surface, failure: Failure): Failure {
 }
 
 /**
- * Removes the sentences of a remedy that suggest an `etcd-ops` command, because that command has no access to a resource's Secrets or
+ * Removes the sentences of a remedy that suggest an `etcd-ops` command. Such a command would have no access to the resource's Secrets or
  * store.
  */
 export function withoutCommands(remedy: string): string {

@@ -5,9 +5,11 @@ import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { LoopTools } from './loop-tools.ts';
 
 const NAME = 'etcd-ops-operator';
-/** Attempts to take or renew the Lease within its duration. */
+/** How many times a replica tries to acquire or renew the Lease within one Lease duration. */
 const ATTEMPTS = 6;
-/** A leader that cannot renew the Lease stops after this fraction of its duration, well before another replica can take over. */
+/**
+ * A leader that cannot renew the Lease stops leading after this fraction of the Lease duration, well before another replica can take over.
+ */
 const STOP_SHARE = 2 / 3;
 
 interface Lease {
@@ -77,7 +79,10 @@ export class Leadership {
     clearTimeout(deadline);
   }
 
-  /** Acquires or renews the Lease. `held`: this replica has it. `taken`: another replica has it. `unknown`: the request failed. */
+  /**
+   * Acquires or renews the Lease. Returns `held` if this replica has the Lease, `taken` if another replica has it, and `unknown` if the
+   * request failed.
+   */
   async #claim(): Promise<'held' | 'taken' | 'unknown'> {
     const { api, logger, seconds } = this.#options;
     // The field `renewTime` requires microsecond precision.

@@ -11,8 +11,8 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
   readonly #kind: Kind;
   readonly #tools: LoopTools;
   /**
-   * There is one informer per namespace, or one for all under `undefined`. They are untyped, because the library expects Date where JSON
-   * has text.
+   * The informers, by namespace. An informer for all namespaces has the key `undefined`. The informers are untyped, because the library's
+   * types expect a Date where the JSON has a string.
    */
   readonly #informers: Map<string | undefined, ListWatch<never>>;
 
@@ -34,11 +34,11 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     const listed = Promise.withResolvers<void>();
     const begin = async (): Promise<void> => {
       await informer.start().catch(restart);
-      // `stop` does not reach a watch that is just being opened.
+      // Stop the informer again, because an earlier `stop` has no effect on a watch that was still being opened.
       if (signal.aborted) await informer.stop();
       else if (informer.latestResourceVersion() !== '') listed.resolve();
     };
-    // The informer stops at every error.
+    // Restart the informer after an error, because it stops at every error.
     const restart = (error: unknown): void => {
       if (signal.aborted) return;
       // The operator loses its permissions in a namespace when the namespace is deleted. That must not block the other namespaces.

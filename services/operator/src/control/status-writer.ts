@@ -7,7 +7,10 @@ import type { LoopTools } from './loop-tools.ts';
 const PAUSE_MS = 250;
 const IDLE_MS = 100;
 
-/** The kinds of status update, highest priority first: that of an EtcdTask, a changed condition, and new numbers only (`figures`). */
+/**
+ * The kinds of status update, highest priority first. `task` is any update of an EtcdTask, `condition` is a changed condition, and
+ * `figures` changes only numbers.
+ */
 const URGENCIES = ['task', 'condition', 'figures'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 
@@ -48,8 +51,8 @@ export class StatusWriter {
         const { api } = this.#tools;
         const path = `${pathOf(kind, metadata)}/status`;
         await api.apply(path, object).catch(async (error: unknown) => {
-          // The CRDs of an earlier version are missing some fields. Server-side apply rejects such fields, whereas a replace request drops
-          // them.
+          // Fall back to a replace request if the installed CRDs are from an earlier version and are missing some fields. Server-side apply
+          // rejects unknown fields, whereas a replace request drops them.
           if (!isKubernetesError(error) || !error.message.includes('field not declared in schema')) throw error;
           const now = await api.get<Resource<unknown, Status>>(path);
           if (now?.metadata.uid === uid) await api.replace(path, { ...now, status });

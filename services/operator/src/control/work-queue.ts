@@ -4,10 +4,13 @@ import type { LoopTools } from './loop-tools.ts';
 const RETRY = { delayMs: 500, delayMsMax: 30_000 };
 
 export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
-  /** The log uses this word for the kind of thing that the keys name. */
+  /** The kind of item that the keys identify, for log messages. */
   of: string;
   concurrencyMax: number;
-  /** Processes a key. Returns the delay until the key is due again, or undefined if it is not. A failure is retried with backoff. */
+  /**
+   * Processes a key. Returns the delay until the key must be processed again, or undefined if that is not needed. A failure is retried with
+   * backoff.
+   */
   work: (key: string) => Promise<number | undefined>;
 }
 

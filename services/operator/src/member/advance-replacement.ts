@@ -27,13 +27,17 @@ const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance;
 };
 
 /**
- * Reconciles a `replaceMember` task with the logic of `etcd-ops recover member`, and returns the delay until the next reconciliation.
+ * Reconciles a `replaceMember` task with the logic of `etcd-ops recover member`, and returns the delay until the next reconciliation. The
+ * task has these steps:
  *
- * Save takes a full snapshot, and checks the free disk space. Stop deletes the pod, and a finalizer keeps the pod from being recreated. Add
- * replaces the member in etcd's member list. Swap moves its old data aside. Check removes the finalizer, and waits until the member votes.
+ * - Save takes a full snapshot, and checks the free disk space.
+ * - Stop deletes the pod. A finalizer keeps the pod from being recreated.
+ * - Add replaces the member in etcd's member list.
+ * - Swap moves the member's old data aside.
+ * - Check removes the finalizer, and waits until the member is a voting member.
  *
- * The pod is stopped before the member list changes, so that neither its start script nor its preStop hook interferes. After a failure,
- * Undo removes the finalizer, and another task can continue from the member list.
+ * The pod is stopped before the member list changes, so that neither its start script nor its preStop hook interferes. After a failure, the
+ * step Undo removes the finalizer. Another task can then continue the replacement from the state of the member list.
  */
 export async function advanceReplacement(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending', step = 'Save' } = run.status;
@@ -106,7 +110,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
     await new VolumeJobs(run).removeStep('measure');
     return await run.propose(plan, 'The members have changed since the plan was approved, so this is a new plan. ');
   }
-  // A member that has already joined needs only a promotion, or an alarm disarmed.
+  // A member that has already joined needs no restart. At most, it must be promoted, or an alarm must be disarmed.
   if (!plan.steps!.includes('start')) {
     return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
   }
@@ -142,7 +146,7 @@ async function add(run: TaskRun): Promise<number> {
   }
   await applyRecovery(run, recovery);
   const { cluster, listed } = await observeMember(run, member);
-  // A member id that has already voted must never start with an empty raft log.
+  // Continue only with a newly added member. A member id that has already voted must never start with an empty raft log.
   if (listed?.state !== 'unstarted') {
     throw new TaskWaits('The member list does not show the new member.');
   }
@@ -183,7 +187,8 @@ async function check(run: TaskRun): Promise<number | undefined> {
   if (listed === undefined || listed.state === 'unstarted' || listed.state === 'lost') {
     return await wait(trouble ?? `${member.name} has not joined yet.`);
   }
-  // A readiness probe may fail for a learner, and under the alarm CORRUPT.
+  // Do not wait for the pod to be ready while the member is a learner or the alarm CORRUPT is active, because a readiness probe may fail in
+  // both cases.
   if (!listed.isLearner && !cluster.alarms.some(({ kind }) => kind === 'CORRUPT') && trouble !== undefined) {
     return await wait(trouble);
   }

@@ -15,7 +15,7 @@ const CATCH_UP_MS = 30_000;
 /** Interrupts `recover member` at the step where the member must be started. A later call resumes from etcd's member list. */
 class StartNeeded extends Error {}
 
-/** Reads the cluster without hashes, and finds the member by its peer URL. */
+/** Reads the state of the cluster without requesting hashes, and finds the member by its peer URL. */
 export async function observeMember(run: TaskRun, { peerUrls }: PlannedMember) {
   const { access, signal } = await openContext(run);
   const cluster = assessCluster(await readMembers(access, { hash: 'never', signal }));
@@ -24,7 +24,7 @@ export async function observeMember(run: TaskRun, { peerUrls }: PlannedMember) {
 
 /**
  * Plans what `recover member` would do now.
- * @param isDown The pod's status shows that its etcd is down. This is used only if the other members do not report otherwise.
+ * @param isDown Whether the pod's status shows that its etcd is down. It is used only if the other members do not report otherwise.
  */
 export async function planRecovery(
   run: TaskRun,
@@ -53,7 +53,8 @@ async function openContext(run: TaskRun): Promise<MemberRecoveryContext> {
   return {
     access: await context.etcd.accessOf({ ...cluster, ...(root && { auth: root }) }),
     signal,
-    // The task's step Save has already stored a full snapshot, so this takes none. It returns that revision, without an object key.
+    // Take no full snapshot here, because the task's step Save has already stored one. Return the revision of that snapshot, without an
+    // object key.
     takeFull: async () => ({
       key: '',
       place: cluster.name,

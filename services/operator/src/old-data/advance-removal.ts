@@ -69,8 +69,8 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   const set = await sameStatefulSet(run);
   const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
   const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
-  // etcd must not have been started since the plan. Only a Job that has read a volume while etcd was running shows that both use the same
-  // SELinux label.
+  // Detect whether etcd was stopped for the plan and has been started since. A Job may then lock etcd out of its volume. Only a Job that
+  // has read a volume while etcd was running proves that both use the same SELinux label.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
   if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
     throw giveUp('The StatefulSet has changed since the plan.');

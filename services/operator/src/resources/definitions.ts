@@ -50,7 +50,7 @@ function definitionOf({ kind, plural, description, spec, status, columns, laterC
   };
 }
 
-/** Kubernetes takes a subset of OpenAPI 3.0 ("Specifying a structural schema" in its documentation). */
+/** Converts a zod schema into the subset of OpenAPI 3.0 that Kubernetes accepts ("Specifying a structural schema" in its documentation). */
 function structuralSchema(schema: z.ZodType): object {
   return z.toJSONSchema(schema, {
     target: 'openapi-3.0',
@@ -60,7 +60,8 @@ function structuralSchema(schema: z.ZodType): object {
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
       // `textMatching` has turned the pattern into a CEL rule.
       if ('x-kubernetes-validations' in jsonSchema) delete jsonSchema.pattern;
-      // The API server drops an empty map. The file would then differ from the stored definition, which Helm 4 reports as a conflict.
+      // Remove an empty map of properties, because the API server drops it. The file would otherwise differ from the stored definition, and
+      // Helm 4 reports that as a conflict.
       if (Object.keys(jsonSchema.properties ?? {}).length === 0) delete jsonSchema.properties;
       if (jsonSchema.type === 'integer') jsonSchema.format = 'int64';
     },

@@ -23,7 +23,7 @@ import {
   type Resource,
 } from './fields.ts';
 
-/** This annotation allows backups to move away from `status.store`. Its value is the new location. */
+/** This annotation confirms that backups go to a different location than `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
 /**
  * This annotation lets a fenced EtcdBackup take over its repository from a cluster with a diverged history. Its value is the id of the

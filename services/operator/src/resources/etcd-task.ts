@@ -251,7 +251,7 @@ const removeOldDataSchema = z.object({
   ...volumeOptionsSchema.shape,
 });
 
-/** The largest number of seconds, which is the same as for these fields in a Job. */
+/** The largest allowed number of seconds. A Kubernetes Job has the same limit for its fields of the same names. */
 const SECONDS_MAX = 2 ** 31 - 1;
 
 const specSchema = z

@@ -4,12 +4,14 @@ export const GROUP = 'etcd-ops.io';
 export const VERSION = 'v1alpha1';
 export const API_VERSION = `${GROUP}/${VERSION}`;
 
-/** Rules that the API server checks in CEL, as `[rule, message]`, for `.meta()`. */
+/**
+ * Returns the argument for `.meta()` that adds CEL validation rules, which the API server checks. Each rule is given as `[rule, message]`.
+ */
 export function rules(...all: readonly (readonly [string, string])[]): Record<string, unknown> {
   return { 'x-kubernetes-validations': all.map(([rule, message]) => ({ rule, message })) };
 }
 
-/** A CEL expression for the number of these fields that are set. */
+/** Returns a CEL expression that counts how many of the given fields are set. */
 export function countOf(...fields: readonly string[]): string {
   return `(${fields.map((field) => `(has(self.${field}) ? 1 : 0)`).join(' + ')})`;
 }
@@ -26,19 +28,19 @@ export function textMatching(pattern: RegExp, lengthMax: number, message: string
     .meta(rules([`self.matches(r'${pattern.source}')`, message]));
 }
 
-/** A DNS label (RFC 1123), as namespaces and Services are named. */
+/** A DNS label (RFC 1123), which is the format of the names of namespaces and Services. */
 export const labelSchema = textMatching(
   /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
   63,
   'write a name of lower-case letters, digits and dashes',
 );
-/** A DNS subdomain, as most other objects are named. */
+/** A DNS subdomain, which is the format of the names of most Kubernetes objects. */
 export const objectNameSchema = textMatching(
   /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/,
   253,
   'write a name of lower-case letters, digits, dashes and dots',
 );
-/** Kubernetes refuses keys that are `.` or begin with `..`. */
+/** A key in a Secret. Kubernetes refuses keys that are `.` or begin with `..`. */
 const secretKeySchema = textMatching(
   /^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$/,
   253,
@@ -136,7 +138,9 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
   return { name, type: 'string', jsonPath: `.status.conditions[?(@.type=="${type}")].${field}` };
 }
 
-/** The column that shows the age of a status. While the operator is down, the other columns keep their last values. */
+/**
+ * The column that shows the age of a status. It reveals when the operator is down, because the other columns then keep their last values.
+ */
 export const OBSERVED_COLUMN: Column = { name: 'Observed', type: 'date', jsonPath: '.status.observedAt' };
 
 /** Returns the API path of a collection in one namespace, or in all namespaces if none is given. */

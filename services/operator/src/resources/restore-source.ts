@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { etcdSchema, storeNameSchema } from './etcd-backup.ts';
 import { countSchema, secretValueSchema, timeSchema } from './fields.ts';
 
-/** The fields of a restore that reads another repository than that of its EtcdBackup. */
+/** The fields of a restore task that reads a repository other than the repository of its EtcdBackup. */
 export const sourceShape = {
   source: z
     .object({

@@ -46,11 +46,11 @@ const CHECK_MS_MAX = 30 * 60_000;
 /** How long to wait for members that the operator cannot reach, because they may still be starting. */
 const UNREACHED_MS_MAX = 30_000;
 const SWAP_AGAIN_MS = 15_000;
-/** Time for a Job's pod to be scheduled, get its volumes and pull its image. */
+/** How long a Job's pod may take to be scheduled, get its volumes and pull its image. */
 const JOB_START_MS_MAX = 5 * 60_000;
-/** Time for the members to get their pods again. */
+/** How long to wait for the members' pods to be created again. */
 const START_MS_MAX = 60_000;
-/** Time for the old members to serve again. Bitnami's chart runs its first readiness probe after a minute. */
+/** How long to wait for the old members to serve requests again. Bitnami's chart runs its first readiness probe after a minute. */
 const RETURN_MS_MAX = 150_000;
 const PROBING = 'Checking that the Jobs can run and read the backups.';
 const FILLING = 'etcd is stopped. Restoring the data to the volumes.';
@@ -69,14 +69,18 @@ const STEPS: Record<Step, Advance> = {
 };
 
 /**
- * Reconciles a `restore` task, and returns the delay until the next reconciliation. The current step is recorded in the task's status.
+ * Reconciles a `restore` task, and returns the delay until the next reconciliation. The task's status records which of these steps is
+ * current:
  *
- * Probe tests that Jobs can run and read the backups. Save checks the free disk space, and pins the target revision so that retention keeps
- * it. Stop scales the StatefulSet to 0. Fill restores each volume next to its old data, and Swap moves the restored data into place. Start
- * and Check bring etcd back.
+ * - Probe tests that Jobs can run and read the backups.
+ * - Save checks the free disk space, and pins the target revision so that retention keeps it.
+ * - Stop scales the StatefulSet to 0.
+ * - Fill writes the restored data to each volume, next to the old data.
+ * - Swap moves the restored data into the data directory.
+ * - Start and Check start etcd again, and check it.
  *
- * A failure or cancellation in Stop or Fill leads to Undo, which removes the new data and starts the old etcd again. From Swap on, the
- * restore is always completed.
+ * A failure or cancellation in Stop or Fill leads to the step Undo, which removes the new data and starts the old etcd again. From Swap on,
+ * the restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -168,7 +172,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const reports = await measureBesideMembers(run, set);
   if (reports === undefined) return POLL_MS;
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
-  // The sizes are not taken from the plan, because the CRDs of 0.8 drop them.
+  // Look up the sizes again instead of taking them from the plan, because the CRDs of version 0.8 drop those fields.
   const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
   if (state === undefined) return await planAgain(run, 'The source');
   await refuseBeforeStop(run, reports, state.database);
@@ -187,8 +191,8 @@ function hasSource({ task }: TaskRun): boolean {
 }
 
 /**
- * Checks again whether the StatefulSet runs another cluster. The EtcdBackup may have changed since the plan was made, and version 0.3 did
- * not check this in its plans.
+ * Checks again whether the StatefulSet runs a different cluster than the one that was backed up. The EtcdBackup may have changed since the
+ * plan was made, and version 0.3 did not check this in its plans.
  */
 async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
@@ -246,7 +250,7 @@ async function fill(run: TaskRun): Promise<number> {
   return await goTo(run, 'Swap', { result, message: 'Moving the old data aside.' });
 }
 
-/** Swaps in the restored data on all volumes. No member may run until all have it. */
+/** Replaces the old data with the restored data on all volumes. No member may run until every volume has the restored data. */
 async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {
@@ -260,7 +264,8 @@ async function swap(run: TaskRun): Promise<number | undefined> {
     );
   }
   const jobs = new VolumeJobs(run);
-  // The Fill Jobs are deleted first. The step Probe showed only that the namespace's quota allows one Job per member.
+  // Delete the Jobs of the step Fill first. The namespace's quota may allow only one Job per member, which is all that the step Probe has
+  // tested.
   await jobs.removeStep('fill');
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
@@ -288,7 +293,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
     );
   }
   const missing = await podsOf(run, set).start();
-  // Even a cancelled task creates all pods, because the StatefulSet controller might never create the remaining ones.
+  // Create all pods even if the task was cancelled, because the StatefulSet controller might never create the remaining pods.
   if (missing !== undefined && stepMs(run) < START_MS_MAX) {
     await run.showProgress('Start', `Starting the members. ${missing}`);
     return POLL_MS;
@@ -326,7 +331,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const set = await findStatefulSet(run);
   if (set === undefined) return { state: 'waits', why: 'The StatefulSet was deleted.' };
   const pods = podsOf(run, set);
-  // A user who scales the StatefulSet down now may be putting the old data back.
+  // Leave the StatefulSet alone if its size has changed. A user may have scaled it down to put the old data back.
   if (set.spec.replicas !== members.length) {
     return { state: 'waits', why: `The StatefulSet has ${set.spec.replicas} replicas.` };
   }
@@ -372,7 +377,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   if (plan.wasStopped === true) {
     return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
   }
-  // If another controller or a user has chosen a different size, that size stays.
+  // If another controller or a user has scaled the StatefulSet to a different size, keep that size.
   if (set.spec.replicas !== 0 && set.spec.replicas !== memberCount(run)) {
     return await unchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
   }

@@ -8,25 +8,30 @@ import { readIdentities, restoredRepository } from './source/restored-repository
 import { openReadOnly } from './source/source-access.ts';
 import { taskCredentials } from './source/task-credentials.ts';
 
-/** Serialises the comparisons. Each downloads a full snapshot, and the spool may have space for only one. */
+/**
+ * Makes the password comparisons run one at a time. Each downloads a full snapshot, and the spool directory may have space for only one.
+ */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {
-  /** The users who get the passwords of the Secrets. */
+  /** The etcd users who keep the passwords from their Secrets after the restore. */
   kept: string[];
-  /** Why the restore would lock the backup's users out. */
+  /** Why the restore would lock out the etcd users that the EtcdBackup names. */
   lockout?: string | undefined;
-  /** The task asks to keep a password that cannot be kept. Otherwise the approval decides, because the Secret can still be changed. */
+  /**
+   * True if the task asks to keep a password that cannot be kept. Other lockouts are left to the user who approves the plan, because the
+   * Secret can still be changed.
+   */
   isRefused?: boolean;
-  /** The restored state has all these users, but at least one of them has a different password. */
+  /** True if the restored state has all the users that the EtcdBackup names, but at least one of them has a different password there. */
   locksOut?: boolean;
   warnings: string[];
 }
 
 /**
- * Compares the passwords in the Secrets of the backup with those of the state that is restored. A restore also brings back etcd's old users
- * and passwords, so a password that was rotated since then would stop working.
- * @param full The key of the full snapshot that the restore begins with.
+ * Compares the passwords in the Secrets of the EtcdBackup with the etcd passwords in the state that is restored. A restore also brings back
+ * etcd's old users and passwords, so a password that was rotated since the backup would stop working.
+ * @param full The object key of the full snapshot that the restore begins with.
  */
 export async function checkPasswords(run: TaskRun, full: string): Promise<PasswordCheck> {
   const hasBackup = run.task.spec.backupName !== undefined;
@@ -51,8 +56,8 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // This error does not fail the task. The restore may be able to avoid a damaged full snapshot, and it needs no disk space in the
-    // operator's pod.
+    // Only warn, because the restore itself may still succeed. It may be able to avoid a damaged full snapshot, and unlike this check it
+    // needs no disk space in the operator's pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
     return {
       kept,
@@ -118,7 +123,7 @@ export function judgePasswords(
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }
 
-/** Returns the hashes that the Jobs of an approved plan write. */
+/** Returns the hashes of the passwords that an approved plan keeps. The Jobs write these hashes into the restored data. */
 export async function hashKeptPasswords(run: TaskRun): Promise<Record<string, string> | undefined> {
   const kept = run.status.plan?.keptPasswords;
   return kept && (await hashPasswords((await fetchUsers(run)).filter(({ username }) => kept.includes(username))));

@@ -4,9 +4,10 @@ import { asSentence, isQuotaUsedUp, lastWarning, whyPodWaits } from './pod-troub
 import { corePath, statefulSetPath, type Pod, type StatefulSet } from './stateful-set.ts';
 
 /**
- * The pods of a StatefulSet's members. With `OrderedReady`, its controller creates a pod only when those before it are ready, and deletes
- * an unready one only if no pod before it is unready (`processReplica` and `processCondemned` in Kubernetes' stateful_set_control.go).
- * Members without a quorum may never be ready, so these pods are created and deleted here, all at once.
+ * Creates and deletes the pods of a StatefulSet's members, all at once. The StatefulSet controller cannot be relied on for this, because
+ * members without a quorum may never become ready. With `OrderedReady`, the controller creates a pod only when all earlier pods are ready.
+ * It also deletes an unready pod only if no earlier pod is unready (`processReplica` and `processCondemned` in Kubernetes'
+ * stateful_set_control.go).
  */
 export class MemberPods {
   readonly #api: KubernetesApi;
@@ -58,8 +59,8 @@ export class MemberPods {
   }
 
   /**
-   * Returns why the API server would reject the members' pods. An admission rule that is newer than the running pods affects only recreated
-   * pods.
+   * Returns why the API server would reject the members' pods if they were created again. The running pods do not show this, because an
+   * admission rule that was added later affects only new pods.
    */
   async refusal(): Promise<string | undefined> {
     const why = await this.#create(this.#names[0]!, '?dryRun=All');
@@ -72,8 +73,8 @@ export class MemberPods {
   }
 
   /**
-   * Scales the StatefulSet. Returns whether its controller has seen the new size, because until then it would undo any creation or deletion
-   * of pods.
+   * Scales the StatefulSet. Returns whether the StatefulSet controller has seen the new size. Until it has, the controller would undo any
+   * creation or deletion of pods.
    */
   async #scale(replicas: number): Promise<boolean> {
     const { metadata, spec, status } = this.#set;
@@ -83,7 +84,8 @@ export class MemberPods {
   }
 
   /**
-   * Creates a pod, and returns the reason if the API server rejects it. Admission rules are checked before the check for an existing name.
+   * Creates a pod, and returns the reason if the API server rejects it. The API server checks admission rules before it checks whether the
+   * name exists, so this also works as a test for an existing pod.
    */
   async #create(name: string, query = ''): Promise<string | undefined> {
     try {

@@ -1,6 +1,9 @@
 import type { StatefulSet } from './stateful-set.ts';
 
-/** Returns advice on pausing each controller that would scale a StatefulSet up during its restore: an owner, Argo CD or Flux. */
+/**
+ * Returns advice on pausing each controller that would scale a StatefulSet up during its restore. Such a controller is Argo CD, Flux, or
+ * the controller of a resource that owns the StatefulSet.
+ */
 export function pauseFirst({ metadata }: StatefulSet): string[] {
   const { name, ownerReferences = [], labels = {}, annotations = {} } = metadata;
   const lines = ownerReferences

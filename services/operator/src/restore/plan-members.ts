@@ -8,11 +8,11 @@ import type { Container, StatefulSet } from './stateful-set.ts';
 
 type Restore = NonNullable<TaskSpec['restore']>;
 
-/** Defaults of etcd. */
+/** The default values of etcd's flags. */
 const CLUSTER_TOKEN = 'etcd-cluster';
 const LONE_PEER_URL = 'http://localhost:2380';
 
-/** Bitnami's chart has such a hook. */
+/** The warning for an etcd container with a preStop hook. Bitnami's chart has such a hook. */
 const PRE_STOP_WARNING =
   'etcd has a preStop hook. If the hook removes the member from the cluster, the old etcd cannot start again after an aborted restore.';
 
@@ -24,7 +24,8 @@ export interface PlannedMembers {
 }
 
 /**
- * Reads the name, peer URLs and data directory of each member from a StatefulSet. The task must set any value that cannot be read.
+ * Reads the name, peer URLs and data directory of each member from a StatefulSet. If a value cannot be read there, the user must set it in
+ * the task's spec.
  * @throws TaskFailure
  */
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
@@ -94,7 +95,7 @@ export function runningMembers(
 
 /** Returns the members for a `removeOldData` task, also while the StatefulSet is scaled to 0. @throws TaskFailure */
 export function membersWithVolumes(set: StatefulSet, given: NonNullable<TaskSpec['removeOldData']>): PlannedMember[] {
-  // The key `folders` lets messages name the fields of this task.
+  // Always set the property `folders`. Its presence identifies a `removeOldData` task, so that error messages name the right fields.
   const options = { ...given, folders: given.folders };
   const { flags } = podAt(set, etcdContainer(set, options), 0);
   const { replicas = set.spec.replicas === 0 ? initialSize(flags) : set.spec.replicas } = options;

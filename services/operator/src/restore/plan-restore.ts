@@ -34,7 +34,10 @@ export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   return set;
 }
 
-/** Plans a `restore` task from the StatefulSet and the backups. The plan names a revision, so "the newest" cannot move after approval. */
+/**
+ * Plans a `restore` task from the StatefulSet and the backups. The plan names a fixed revision, so newer backups do not change what is
+ * restored after the approval.
+ */
 export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;
   const restore = task.spec.restore!;
@@ -135,7 +138,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
 
 /**
  * Checks whether the StatefulSet runs the etcd that was backed up, and describes the result for the plan.
- * @throws TaskFailure for another etcd than that of the backup, unless the task allows it.
+ * @throws TaskFailure if the StatefulSet runs a different etcd, unless the task allows that.
  */
 async function planTarget(run: TaskRun, found: Target) {
   const { backupName, restore } = run.task.spec;
@@ -166,7 +169,10 @@ async function planTarget(run: TaskRun, found: Target) {
   return { target, sentence: `The StatefulSet is NOT the etcd of the backup ${backupName}.`, warnings };
 }
 
-/** Warns if members could not resolve each other, because a pod has no DNS record until it is ready without `publishNotReadyAddresses`. */
+/**
+ * Warns if the members might not be able to resolve each other's names. Without `publishNotReadyAddresses`, a pod has no DNS record until
+ * it is ready.
+ */
 async function peerWarnings(
   { task, operator }: TaskRun,
   set: StatefulSet,

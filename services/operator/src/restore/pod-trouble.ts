@@ -4,7 +4,7 @@ import type { Metadata } from '../resources/fields.ts';
 import { corePath, type Pod } from './stateful-set.ts';
 
 const REASON_LENGTH_MAX = 600;
-/** What a kubelet reports while nothing is wrong. */
+/** The waiting reasons that a kubelet reports for a container that is starting normally. */
 const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
 
 interface Event {
@@ -41,13 +41,13 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   if (status.phase === 'Pending') {
     return await lastWarning(api, metadata);
   }
-  // Only an event has the output of a probe.
+  // Read the pod's Events, because the output of a failed probe appears only there.
   return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logs}`;
 }
 
 /**
- * Returns whether an admission rule has rejected a request permanently. An exhausted quota is not permanent, because other pods may free
- * it.
+ * Returns whether an admission rule has rejected a request permanently. An exhausted quota is not permanent, because the quota is freed
+ * when other pods end.
  */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
@@ -59,7 +59,7 @@ export function isQuotaUsedUp(message: string): boolean {
 
 export function asSentence(text: string): string {
   const line = stripVTControlCharacters(text).replaceAll(/\s+/g, ' ').trim();
-  // The output of a probe has its cause at the end.
+  // Keep the end of a long text, too, because the output of a probe names the cause at its end.
   const half = REASON_LENGTH_MAX / 2;
   return (line.length > REASON_LENGTH_MAX ? `${line.slice(0, half)} ... ${line.slice(-half)}` : line).replace(
     /(?<![.!?])$/,

@@ -20,7 +20,10 @@ import { accessSecretName } from './volume-jobs.ts';
 type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
 
 const TLS_SECRET = 'etcd-ops-operator-tls';
-/** The validity of the only certificate that Jobs trust. To replace the certificate, delete its Secret and restart the operator. */
+/**
+ * The lifetime of the server's certificate, which is the only certificate that Jobs trust. To replace it, delete its Secret and restart the
+ * operator.
+ */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
 /** How long an accepted token is cached. A Job reads thousands of deltas, and each check costs two requests to the API server. */
 const ADMITTED_MS = 5_000;
@@ -55,7 +58,10 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
   };
 }
 
-/** Reads or creates the TLS certificate that all replicas share. A replica that loses the race reads it at its next attempt. */
+/**
+ * Reads or creates the TLS certificate that all replicas share. If two replicas create it at the same time, one fails, and reads the
+ * other's certificate on its next attempt.
+ */
 async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ certificate: string; key: string }> {
   const { operatorNamespace: namespace } = settings;
   const { values } = (await readSecret(api, { namespace, name: TLS_SECRET })) ?? {};
@@ -72,7 +78,8 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
 type Admit = (task: { namespace: string; name: string }, token: string) => Promise<Repository | undefined>;
 
 /**
- * Returns the check of a Job's token. A token grants access to the repository that its task restores, and only in the steps Probe and Fill.
+ * Returns a function that checks a Job's token. A token grants access only to the repository that the Job's task restores, and only in the
+ * steps Probe and Fill.
  */
 function createTokenCheck(options: ServerOptions): Admit {
   const { api } = options;
@@ -97,8 +104,8 @@ function createTokenCheck(options: ServerOptions): Admit {
 }
 
 /**
- * Returns the repository that a task's Jobs may read. Access to a source is checked again, because its EtcdStore may have changed since the
- * approval.
+ * Returns the repository that a task's Jobs may read. Access to `restore.source` is checked again, because its EtcdStore may have changed
+ * since the approval.
  */
 async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
   const { backupName: name = '', restore } = task.spec;

@@ -40,8 +40,8 @@ export function usesTls(run: TaskRun, target: Target): boolean {
 }
 
 /**
- * Returns the client URLs of the pods. TLS needs the advertised host, which is used only if it is the pod's own name, because a tenant can
- * advertise any host.
+ * Returns the client URLs of the pods. With TLS, the URL must have the host name that the member advertises. That name is used only if it
+ * is the pod's own name, because a tenant could advertise any host.
  */
 export function podEndpoints(run: TaskRun, target: Target): string[] {
   const { metadata: set, spec } = target.set;

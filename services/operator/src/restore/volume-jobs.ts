@@ -20,7 +20,9 @@ import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
-/** These deadlines also end a Job whose pod never starts, which would keep etcd stopped. */
+/**
+ * The deadline of the Jobs of each step. A deadline also ends a Job whose pod never starts. Such a Job would otherwise keep etcd stopped.
+ */
 const JOB_SECONDS_MAX = {
   probe: 1_800,
   fill: 2 * 3_600,
@@ -33,11 +35,14 @@ const JOB_SECONDS_MAX = {
 const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, remove: 1 };
 /** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
 const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
-/** How long an urgent task waits for optional Jobs: `heldUpMs` while a Job is known to be blocked, and `idleMs` at most. */
+/**
+ * How long an urgent task waits for optional Jobs. It waits `heldUpMs` for a Job that is known to be blocked, and `idleMs` at most for any
+ * Job.
+ */
 const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
 /**
- * The measuring Jobs expire, because a task that is aborted before its plan exists removes no Jobs. Their pods would block the deletion of
- * the claims.
+ * The time after which Kubernetes deletes a finished Job of the step `measure`. A task that is aborted before its plan exists removes no
+ * Jobs, and their pods would block the deletion of the PersistentVolumeClaims.
  */
 const MEASURE_TTL_SECONDS = 3_600;
 const REPORT_FILE = '/tmp/report';
@@ -84,14 +89,17 @@ export function idleMs(run: TaskRun, { doneAtMs }: JobsState): number {
   return Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
 }
 
-/** Returns whether all Jobs have ended, or the rest is not worth waiting for. */
+/** Returns whether all Jobs have ended, or the remaining Jobs have exceeded the timeouts in `patience`. */
 export function isSettled(run: TaskRun, jobs: JobsState, patience = PATIENCE): boolean {
   const heldUp = jobs.isRunning ? undefined : jobs.heldUp;
   const limitMs = heldUp === undefined ? patience.idleMs : patience.heldUpMs;
   return jobs.open === 0 || heldUp?.isRefused === true || idleMs(run, jobs) > limitMs;
 }
 
-/** The Jobs on etcd's volumes, one for each member and step. They belong to the task, and get no credential of the store. */
+/**
+ * Manages the Jobs that work on etcd's volumes, one for each member and step. The task owns the Jobs. They get no credentials for the
+ * store.
+ */
 export class VolumeJobs {
   readonly #run: TaskRun;
   readonly #namespace: string;
@@ -120,7 +128,7 @@ export class VolumeJobs {
         const place = { member, node: nodes?.get(member.pod) };
         jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, place, set))));
       } catch (error) {
-        // The Jobs of the previous step may still count against the quota.
+        // An exhausted quota is not a permanent failure, because the Jobs of the previous step may still count against the quota.
         if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
           throw error;
         }
@@ -128,7 +136,7 @@ export class VolumeJobs {
         state.open++;
       }
     }
-    // The pods are read after the Jobs, so that each completed Job has its report.
+    // Read the pods after the Jobs, so that the pod of each completed Job already contains the Job's report.
     const taskPods = jobs.size === 0 ? [] : await this.#pods();
     for (const [member, { metadata, status: { conditions = [], completionTime = '' } = {} }] of jobs) {
       const { name } = metadata;
@@ -166,7 +174,10 @@ export class VolumeJobs {
     for (const index of this.#members.keys()) await this.remove(this.#nameOf(step, index));
   }
 
-  /** Deletes all Jobs with their pods and their Secret. A finished pod would keep its claim from being deleted. */
+  /**
+   * Deletes all Jobs of the task, with their pods and their Secret. Even a finished pod would keep its PersistentVolumeClaim from being
+   * deleted.
+   */
   async removeAll(): Promise<void> {
     for (const step of ['probe', 'measure', 'fill', 'swap', 'discard'] as const) await this.removeStep(step);
     await this.#run.operator.api.delete(this.#accessPath);
@@ -285,7 +296,7 @@ export class VolumeJobs {
         backoffLimit: ATTEMPTS[step] - 1,
         activeDeadlineSeconds: JOB_SECONDS_MAX[step],
         ttlSecondsAfterFinished: step === 'measure' ? MEASURE_TTL_SECONDS : undefined,
-        // Two pods at once would work on the same directory.
+        // Replace a pod only after it has ended. Otherwise two pods could work on the same directory at once.
         podReplacementPolicy: 'Failed',
         template: {
           metadata: { labels: { ...podLabels, ...metadata.labels }, annotations: podAnnotations },
@@ -324,8 +335,8 @@ export class VolumeJobs {
 }
 
 /**
- * Returns an affinity to one node, where a ReadWriteOnce volume can be mounted by additional pods. Unlike `nodeName`, an affinity does not
- * assign a pod to a lost node.
+ * Returns an affinity that schedules a pod on one node. A ReadWriteOnce volume can be mounted by additional pods only on the node where it
+ * is already mounted. Unlike `nodeName`, an affinity does not assign a pod to a lost node.
  */
 function affinityTo(node: string): object {
   const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
@@ -336,7 +347,7 @@ function readsBackups(step: Step): boolean {
   return step === 'probe' || step === 'fill';
 }
 
-/** Returns the end of the log of the last of these pods. A pod that the kernel has killed has only a reason, such as OOMKilled. */
+/** Returns the end of the last pod's log. For a pod that the kernel has killed, only a reason such as OOMKilled is available. */
 function lastLine(pods: readonly Pod[]): string | undefined {
   const { message, reason } =
     pods.flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? []).at(-1) ?? {};
@@ -366,8 +377,9 @@ function securityOf(
 }
 
 /**
- * How a Job mounts the claims. With `none`, empty directories replace the claims, so the Job can run on any node. With `read`, the kubelet
- * does not give the files a new SELinux label, which would lock a running etcd out (`makeMounts` in kubelet_pods.go).
+ * How a Job mounts the PersistentVolumeClaims. With `none`, empty directories replace the claims, so the Job can run on any node. With
+ * `read`, the kubelet keeps the SELinux label of the files (`makeMounts` in kubelet_pods.go). A new label would lock a running etcd out of
+ * its files.
  */
 type ClaimAccess = 'none' | 'read' | 'write';
 
@@ -394,7 +406,7 @@ class Mounts {
     const mode = this.#access === 'read' && { readOnly: true };
     const source =
       this.#access === 'none' ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim, ...mode } };
-    // A pod that has one claim as two volumes does not start.
+    // Add each claim only once, because a pod that lists the same claim as two volumes does not start.
     if (name === purpose) this.volumes.push({ name, ...source });
     this.#volumeOfClaim.set(claim, name);
     const mountPath = `/volumes/${purpose}`;

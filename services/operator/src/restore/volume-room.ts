@@ -48,7 +48,7 @@ export async function planRoom(run: TaskRun, members: readonly PlannedMember[], 
   return { volumes, sentence: sentences.join(' '), warnings };
 }
 
-/** Measures the volumes of the members whose pods run. Returns undefined while that is under way. */
+/** Measures the free disk space on the volumes of the members whose pods are running. Returns undefined until the measurement is done. */
 export async function measureBesideMembers(run: TaskRun, set: StatefulSet): Promise<MemberReport[] | undefined> {
   const { members = [] } = run.status.plan ?? {};
   const nodes = new Map<string, string>();
@@ -171,7 +171,7 @@ async function disksOf(run: TaskRun, reports: readonly MemberReport[], database:
   return [...Map.groupBy(measured, ({ key }) => key).values()].map((onDisk) => ({
     claims: [...new Set(onDisk.map(({ claim }) => claim))],
     neededBytes: neededRoom(onDisk, database),
-    // Only the last Job has seen what all the others wrote.
+    // Use the measurement of the Job that finished last, because only that one includes the data that all other Jobs wrote.
     freeBytes: onDisk.toSorted((left, right) => right.atMs - left.atMs)[0]!.freeBytes,
     releasedBytes: onDisk.reduce((sum, { releasedBytes }) => sum + releasedBytes, 0),
   }));

@@ -8,20 +8,20 @@ import { storeWaitingChanges } from './moments.ts';
 import type { TaskRun } from './task-run.ts';
 import { removeWriterSecret, withWriterSecret } from './writer-secret.ts';
 
-/** A status must stay small, and a key may be long. */
+/** The maximum number of changes that a plan lists. The status of a task must stay small, and a key may be long. */
 const LINES_MAX = 50;
 const LINE_LENGTH_MAX = 300;
 
-/** The answer of a restorer to a request that plans, or that writes a plan. */
+/** A restorer's response to a request to make a plan or to apply a plan. */
 export interface LiveAnswer {
-  /** Identifies the plan. It is sent back after the approval, so that exactly this plan is written. */
+  /** Identifies the plan. The operator sends it back after the approval, so that the restorer applies exactly this plan. */
   confirmation: string;
   timeline: number;
   revision: number;
   changes: readonly { action: string; key: string }[];
   leftOut: readonly { key: string; reason: string }[];
   warnings: readonly string[];
-  /** Why the plan cannot be written as it is. */
+  /** Why the plan cannot be applied as it is. */
   obstacle?: string | undefined;
   /** Set if some of the requested keys do not end up in the requested state. */
   failure: EtcdOpsError | undefined;
@@ -36,10 +36,10 @@ interface RemoteContext {
   onProgress: (progress: UndeleteProgress) => void;
 }
 
-/** A kind of task that a restorer plans and writes in the running etcd. */
+/** A kind of task whose changes a restorer plans and then writes to the running etcd. */
 export interface LiveChange {
   kind: Parameters<typeof doneSubject>[0];
-  /** Plans the task, or writes the plan that has the confirmation `approved`. */
+  /** Asks a restorer for a plan. If `approved` is given, the restorer applies the plan with that confirmation instead. */
   ask: (run: TaskRun, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
@@ -49,7 +49,7 @@ export interface LiveChange {
  */
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
-  // With a large database, the plan takes minutes.
+  // Show a message first, because planning takes minutes with a large database.
   if (run.status.phase === undefined) await run.save({ message: 'Reading the backups to make a plan.' });
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {

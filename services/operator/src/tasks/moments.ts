@@ -10,7 +10,10 @@ const PINS_NAMED_MAX = 10;
 
 type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
 
-/** Converts a task's point in time into request fields. The restorers' API takes only UTC, and a revision in place of a pin's id. */
+/**
+ * Converts a task's point in time into the fields of a request to the restorers. Their API accepts neither pins nor time zones, so a pin is
+ * converted to its timeline and revision, and a time is converted to UTC.
+ */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
   if (pin !== undefined) {
     const { timeline, revision } = await fetchPin(run, pin);
@@ -20,8 +23,8 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
 }
 
 /**
- * Finds a pin, which protects a revision from retention, by its name, its id or the last digits of its id.
- * @throws TaskFailure with a list of the newest pins.
+ * Finds a pin by its name, its id or the last digits of its id. A pin keeps retention from deleting a revision.
+ * @throws TaskFailure if there is no such pin. The message lists the newest pins.
  */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;
@@ -30,7 +33,10 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   return requirePin(pins, wanted, `The EtcdBackup ${run.task.spec.backupName}`);
 }
 
-/** Works like `fetchPin` for pins that are already loaded. `owner` is the subject of the error message. */
+/**
+ * Finds a pin in a list that is already loaded, and otherwise works like `fetchPin`. `owner` names the EtcdBackup or repository in the
+ * error message.
+ */
 export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, owner: string): PinRecord {
   const records = pins.map(({ record }) => record);
   const found = findPin(pins, wanted);
@@ -40,7 +46,10 @@ export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, 
   throw new TaskFailure(`${owner} has no pin ${wanted}. ${known}`);
 }
 
-/** Works like `planMoment`, but picks the newest timeline if the restorers demand one after a data loss. */
+/**
+ * Works like `planMoment`. After a data loss, the restorers refuse a request that names no timeline. This function then repeats the request
+ * with the newest timeline.
+ */
 export async function planDespiteLoss(
   run: TaskRun,
   request: Omit<PlanRequest, 'cluster' | 'token'>,
@@ -54,9 +63,9 @@ export async function planDespiteLoss(
 }
 
 /**
- * Plans the restore of a task. Without `restore.to`, the latest state is restored. However, a StatefulSet that has lost its volumes
- * immediately starts an empty etcd. Until that loss is resolved, the state before the loss is planned instead, with a warning. Approving
- * that plan confirms the choice of the timeline.
+ * Plans the restore of a task. Without `restore.to`, the latest state is normally restored. However, a StatefulSet that has lost its
+ * volumes immediately starts an empty etcd, so the latest state would be empty. Until that data loss is resolved, this function plans the
+ * state before the loss instead, and adds a warning. By approving the plan, the user confirms that choice.
  */
 export async function planWantedState<Plan>(
   to: Moment | undefined,
@@ -81,8 +90,8 @@ export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'clust
 }
 
 /**
- * Uploads the backlog from NATS to the store. Returns false after a timeout, in which case the task uses the existing backups and shows a
- * warning.
+ * Uploads the changes that are captured in NATS but are not yet in the store. Returns false after a timeout. The task then uses the
+ * existing backups, and shows a warning.
  */
 export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
   const { context, signal } = run.operator;

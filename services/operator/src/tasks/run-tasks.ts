@@ -30,10 +30,10 @@ import { UNDELETE } from './undelete-task.ts';
 import { advanceUnpin } from './unpin-task.ts';
 
 const CONCURRENCY_MAX = 16;
-/** A waiting task is requeued after a tenth of its age. */
+/** The minimum delay before a waiting task is checked again. The actual delay is a tenth of the task's age. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_MS_MAX = 15_000;
-/** The longest timer. A Node.js timer fires immediately if its delay is more than about 24 days. */
+/** The longest delay for a timer. A Node.js timer fires immediately if its delay is more than about 24 days. */
 const TIMER_MS_MAX = 86_400_000;
 
 const ADVANCE: Record<TaskType, Advance> = {
@@ -198,7 +198,7 @@ function reportOtherApproval(run: TaskRun): void {
   operator.events.record(task, { reason: 'NotApproved', message, isWarning: true });
 }
 
-/** Shows a failure in the status. A temporary failure is rethrown, so that the step is retried. */
+/** Shows a failure in the task's status. A temporary failure is rethrown, so that the step is retried. */
 async function handleFailure(error: unknown, run: TaskRun): Promise<number | undefined> {
   if (run.operator.signal.aborted || isKubernetesError(error, 409)) throw error;
   const isBeforeFirstFull = isEtcdOpsError(error, 'NO_BACKUP') && run.status.phase !== 'Running';
@@ -207,7 +207,7 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // A restore or a replacement that has started is never failed here, because its own steps must clean up.
+  // Never mark a restore or a replacement as failed here once it has started, because its own steps must clean up first.
   const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!isHolding && isEtcdOpsError(error) && !error.retriable) {

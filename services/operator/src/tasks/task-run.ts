@@ -24,7 +24,7 @@ export const FINALIZER = `${GROUP}/restore`;
  * statuses.
  */
 const OUTCOME = `${GROUP}/outcome`;
-/** A change of the progress alone is written at most this often. */
+/** The minimum time between two status updates that change only the progress. */
 const PROGRESS_MS = 2_000;
 const MESSAGE_LENGTH_MAX = 2_000;
 
@@ -73,7 +73,7 @@ export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefi
 }
 
 function outcomeText({ metadata: { namespace, name }, spec }: EtcdTask, phase: string): string {
-  // The API server sorts the fields of a custom resource.
+  // The hash is stable, because the API server always returns the fields of a custom resource in sorted order.
   const hash = createHash('sha256').update(JSON.stringify([namespace, name, spec]));
   return `${phase} ${hash.digest('hex').slice(0, 10)}`;
 }

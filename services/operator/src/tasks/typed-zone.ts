@@ -2,7 +2,7 @@ import { withShownTimes } from '@etcd-ops/texts';
 import { namedZone } from '@etcd-ops/texts/parse';
 import type { EtcdTask } from '../resources/etcd-task.ts';
 
-/** Shows the times of a task's message with the offset of the time in its spec. */
+/** Converts the times in a task's message to the UTC offset that the user wrote in the task's spec. */
 export function withTypedZone(message: string, { restore, rollback, undelete, pin }: EtcdTask['spec']): string {
   const typed = (restore?.to ?? rollback?.to ?? undelete?.from ?? pin?.at)?.time ?? undelete?.since ?? pin?.until;
   const [offset] = /[+-][01]\d:[0-5]\d$/.exec(typed ?? '') ?? [];

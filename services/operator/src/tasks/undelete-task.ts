@@ -30,7 +30,7 @@ export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'fro
   });
 }
 
-/** Returns the reason why no plan can be applied to this etcd, even with an approval. */
+/** Returns the reason why no plan can be applied to this etcd even with an approval, or undefined if there is no such reason. */
 export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string; live: string } }): string | undefined {
   return (
     otherCluster &&

@@ -6,15 +6,15 @@ import { OWN_LABELS, type Operator } from '../operator.ts';
 import { ownerReference } from '../resources/fields.ts';
 import { TaskWaits, type TaskRun } from './task-run.ts';
 
-/** Retries for a new Role, which takes effect shortly after the API server has stored it. */
+/** The retry settings for the first use of a new Role. A Role takes effect only shortly after the API server has stored it. */
 const RBAC_RETRY = { deadlineMs: 5_000, delayMsMax: 500 };
 
 /** The clusters whose Secret is in use. Two tasks that plan at the same time would otherwise overwrite or delete each other's Secret. */
 const CLUSTERS_IN_USE = new Set<string>();
 
 /**
- * Lets the restorers write to the etcd of a task only while `use` runs. They read the endpoints and credentials from a Secret instead of
- * NATS, so that access to NATS is not enough to redirect the credentials to another host.
+ * Lets the restorers write to the etcd of a task, but only while `use` runs. The restorers read the endpoints and credentials from a Secret
+ * instead of from NATS. Access to NATS is therefore not enough to redirect the credentials to another host.
  */
 export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<Result>): Promise<Result> {
   const { operator, task } = run;
@@ -43,7 +43,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
   }
 }
 
-/** Removes the Secret and its permissions that a killed replica has left behind. */
+/** Removes the Secret with the etcd credentials, and the permission to read it, if a killed operator replica has left them behind. */
 export async function removeWriterSecret(run: TaskRun): Promise<void> {
   if (CLUSTERS_IN_USE.has(run.cluster().name)) return;
   const { operator, task } = run;
@@ -52,7 +52,7 @@ export async function removeWriterSecret(run: TaskRun): Promise<void> {
   await new SecretAccess(operator, { namespace, name }).withdraw();
 }
 
-/** The files that restorers expect in a directory of credentials, in base64. */
+/** Returns the base64 contents of the files that restorers expect in a directory of etcd credentials. */
 async function writerValues({ endpoints, tls, auth, maintenanceAuth: user = auth }: ClusterSpec, { api }: Operator) {
   const values = new Map<string, Buffer>([['endpoints', Buffer.from(endpoints.join('\n'))]]);
   if (user !== undefined) values.set('username', Buffer.from(user.username));

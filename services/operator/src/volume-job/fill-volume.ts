@@ -11,7 +11,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     return;
   }
   await fillMember(inPlaceTarget(settings), async (staged) => {
-    // An alarm of the old cluster would keep the new one from taking writes.
+    // Clear the alarms, because an alarm of the old cluster would keep the restored cluster from accepting writes.
     const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true, clearAlarms: true };
     await using planned = await planFrom(store, settings, changes, signal);
     const place = {

@@ -13,7 +13,7 @@ export const jobSettings = z.object({
    * data, and `remove` deletes old data.
    */
   jobStep: z.enum(['probe', 'fill', 'swap', 'join', 'discard', 'measure', 'remove']),
-  /** Names the folders of this restore on the volume. */
+  /** The id that is part of the names of this restore's folders on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),
   jobDataDir: z.string(),
   jobWalDir: z.string().optional(),
@@ -23,10 +23,10 @@ export const jobSettings = z.object({
   jobFolders: z.string().optional(),
   /** The size of the database that a member will copy after `join`. */
   jobDatabaseBytes: count,
-  // These are for `join`, in hexadecimal.
+  // The next two settings are for the step `join`. Both ids are hexadecimal.
   jobMemberId: text,
   jobClusterId: text,
-  // The rest is for `probe` and `fill`.
+  // The remaining settings are for the steps `probe` and `fill`.
   jobSourceUrl: text,
   /** The directory with the files `token` and `ca.crt` for `jobSourceUrl`. */
   jobAccessDir: text,

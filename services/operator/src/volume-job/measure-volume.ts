@@ -7,7 +7,7 @@ import { directoriesOf, neededRoom, type NewDatabase } from './needed-room.ts';
 import { entriesOf, findOldData } from './old-data.ts';
 import type { VolumeReport } from './volume-report.ts';
 
-/** The kubelet keeps 4,096 bytes of a termination message. */
+/** The maximum number of folders in a report. The report is a termination message, of which the kubelet keeps only 4,096 bytes. */
 const LISTED_MAX = 40;
 
 /** A volume has too little free space for the new data, or for etcd to start. */
@@ -26,7 +26,7 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
     isNeeded: isNeeded || undefined,
   }));
   const directories = (await readDisks(member)).map(({ place, content, disk, freeBytes, totalBytes }) => {
-    // These files count as free space: etcd removes its preallocated WAL file when it stops (file_pipeline.go), and `fill` removes
+    // Count these files as free space. etcd removes its preallocated WAL file when it stops (file_pipeline.go), and the step `fill` removes
     // abandoned files.
     const ahead = pathsIn(content === 'wal' ? place : join(place, 'member', 'wal'), /^[01]\.tmp$/);
     const releasedBytes = bytesOf([...ahead, ...pathsIn(place, STAGED)]);

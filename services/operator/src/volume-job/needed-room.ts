@@ -1,6 +1,6 @@
 import { WAL_START_BYTES } from '@etcd-ops/core';
 
-/** bbolt extends its file in steps of this size (DefaultAllocSize), and the first writes of a restored etcd take one. */
+/** bbolt extends its file in steps of this size (DefaultAllocSize). The first writes to a restored etcd cause one such step. */
 const GROWTH_BYTES = 16 * 1024 * 1024;
 
 /** The size of the database that will be written to a member's volume. */
@@ -10,10 +10,10 @@ export interface NewDatabase {
   unpackedBytes?: number | undefined;
 }
 
-/** Stands for a database that is already written, so that only etcd's start needs more disk space. */
+/** The `NewDatabase` value for a database that is already written. More disk space is then needed only for etcd to start. */
 export const WRITTEN: NewDatabase = { bytes: 0 };
 
-/** What a directory holds: a member's database, its log, or both. */
+/** What a directory contains: a member's database, its WAL, or both. */
 export type Content = 'data' | 'wal' | 'both';
 
 /**
@@ -29,7 +29,7 @@ export function neededRoom(
   return databases * bytes + Math.max(databases * unpackedBytes, databases * GROWTH_BYTES + logs * WAL_START_BYTES);
 }
 
-/** Lists the directories of a member. `wal` is absent if the log is in the data directory. */
+/** Lists the directories of a member. `wal` is undefined if the WAL is inside the data directory. */
 export function directoriesOf<Place>(data: Place, wal: Place | undefined): { place: Place; content: Content }[] {
   return wal === undefined
     ? [{ place: data, content: 'both' }]

@@ -10,7 +10,10 @@ import { removeOldData } from './old-data.ts';
 import { openServedStore } from './served-store.ts';
 import { NO_ROOM } from './volume-report.ts';
 
-/** `etcd-ops service volume-job`: one step of a restore on the volume of one member. Its last line is shown in the status of the task. */
+/**
+ * Runs the command `etcd-ops service volume-job`, which performs one step of a restore on the volume of one member. The last line of its
+ * output is shown in the status of the task.
+ */
 export async function runVolumeJob(): Promise<never> {
   const stop = new AbortController();
   listenForSignals({ onDrain: () => stop.abort(), onForce: (_, exitCode) => exitProcess(exitCode) });
@@ -49,7 +52,7 @@ function asLackOfRoom(error: unknown): EtcdOpsError | undefined {
     : new EtcdOpsError('DISK_FAILED', { message: `${NO_ROOM}: ${why}` });
 }
 
-/** Returns the last line of the log. */
+/** Runs the step, and returns the text for the last line of the Job's log. */
 async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
   const [place, folders] = [inPlaceTarget(settings), settings.jobFolders?.split(',')];
@@ -78,7 +81,7 @@ async function runStep(settings: JobSettings, openStore: typeof openServedStore,
     return `The backups of revision ${jobRevision} can be read.`;
   }
   await fillVolume(settings, store, signal);
-  // Old data that cannot be read may be the reason for this restore.
+  // Ignore a failed measurement, because unreadable old data may be the reason for this restore.
   const report = await measureVolume(place, []).then(JSON.stringify, () => '');
   return `Revision ${jobRevision} is restored for ${jobMember}. ${report}`;
 }

@@ -30,7 +30,7 @@ type Query = Record<string, string | number | undefined>;
 type ObjectInfo = NonNullable<Awaited<ReturnType<ObjectStore['stat']>>>;
 type ReadOptions = NonNullable<Parameters<ObjectStore['stream']>[1]>;
 
-/** Opens the repository that the operator serves to this Job (`repository-server.ts`). It cannot be written. */
+/** Opens the repository that the operator serves to this Job (`repository-server.ts`). The repository is read-only. */
 export async function openServedStore(
   url: string,
   accessDir: string,

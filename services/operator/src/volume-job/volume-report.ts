@@ -9,7 +9,7 @@ const reportSchema = z.object({
     z.object({
       /** Identifies the disk. It is the same for all directories on a node that share their free space. */
       disk: z.string(),
-      /** It is absent if the file system reports no size. */
+      /** The free disk space. It is absent if the file system reports no size. */
       freeBytes: z.number().optional(),
       totalBytes: z.number(),
       /** The bytes that will be freed before a restore writes its data. */
@@ -21,16 +21,16 @@ const reportSchema = z.object({
   unlisted: z.number(),
 });
 
-/** What a Job has seen on the volumes of its member. It reaches the operator as the termination message of its pod. */
+/** What a Job has measured on the volumes of its member. The operator receives the report as the termination message of the Job's pod. */
 export type VolumeReport = z.infer<typeof reportSchema>;
 
 /**
- * The text in a Job's last log line that means that a retry is useless. The operator matches it, also in Jobs that an earlier version
- * created.
+ * The text in a Job's last log line that reports a full volume, so that the operator does not retry the Job. The operator also searches for
+ * this text in the logs of Jobs that an earlier version created.
  */
 export const NO_ROOM = 'There is not enough room on the volume';
 
-/** Reads the report at the end of a Job's last line. The Jobs of 0.8 wrote none. */
+/** Reads the report at the end of a Job's last log line. The Jobs of version 0.8 wrote no report. */
 export function parseReport(line = ''): VolumeReport | undefined {
   try {
     return reportSchema.parse(JSON.parse(line.slice(line.indexOf('{'))));

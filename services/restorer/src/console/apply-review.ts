@@ -4,13 +4,19 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
 
-/** Bounds for the interval between searches. It starts short, because the writer records of a lost machine appear active for a minute. */
+/**
+ * The limits of the interval between two searches for forgotten clusters. The interval starts short, because the writer records of a lost
+ * machine appear active for a minute, so the first search may miss its clusters.
+ */
 const PAUSE_MS = { min: 15_000, max: 3_600_000 };
 const SEARCH_TIMEOUT_MS = 60_000;
-/** How long a report waits for the search. If the store is slower, the result appears in the next report. */
+/** How long a fleet report waits for the search for forgotten clusters. If the store is slower, the result appears in the next report. */
 const WAIT_MS = 500;
 
-/** Reports what the last `apply` could not do, because `docker compose up` does not show the output of `apply`. */
+/**
+ * Reports what the last `etcd-ops apply` could not do. Users would otherwise miss it, because `docker compose up` does not show the output
+ * of `apply`.
+ */
 export class ApplyReview {
   readonly #context: ServiceContext;
   readonly #stop: AbortSignal;
@@ -44,8 +50,8 @@ export class ApplyReview {
   }
 
   /**
-   * Searches the stores for forgotten clusters. It never rejects, because the periodic repository inspections already report a failing
-   * store.
+   * Searches the stores for forgotten clusters, which have backups but are missing from the fleet. It ignores errors, because the periodic
+   * repository inspections already report a failing store.
    */
   async #search(): Promise<void> {
     const { clusters, openStore, clock } = this.#context;

@@ -58,7 +58,8 @@ export async function changePin(request: PinRequest, { context, identities, sign
     name: name && checkedName(name),
     reason,
     nowMs,
-    // With a tag, no signal is passed. A timeout would delete the new pin, although a repeated request may already have returned it.
+    // Pass no abort signal if the request has a tag. A timeout would delete the new pin, although a repeated request may already have
+    // returned that pin to the client.
     ...(tag === undefined ? { signal } : { tag }),
     target,
     plan,

@@ -34,10 +34,10 @@ export interface ClusterViewsOptions {
   identitiesAtHand: IdentityLoader;
 }
 
-/** How long an opened repository is reused. Its location and its decryption keys may change while this process runs. */
+/** How long an opened repository is reused. It is then opened again, because its location and its decryption keys may have changed. */
 const SOURCE_TTL_MS = 60_000;
 const RECORD_TIMEOUT_MS = 5_000;
-/** The retention options require this value, but it has no effect here, because the console shows retention only for full snapshots. */
+/** A placeholder that the retention options require. It has no effect here, because the console shows retention only for full snapshots. */
 const ORPHAN_GRACE_MS = 3_600_000;
 
 /** Reads repositories on behalf of the web console, which has no access to the stores or the decryption keys. */
@@ -70,8 +70,8 @@ export class ClusterViews implements AsyncDisposable {
     const nowMs = monotonicMs();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
-    // The repository's record may have a longer retention than the settings. If the record cannot be read, the effective retention is
-    // unknown.
+    // Read the effective retention policy from the repository's record, which may keep more than the settings do. If the record cannot be
+    // read, the effective policy is unknown.
     const inForce = await readClusterRecord(store, cluster, { signal: responseTimeout(RECORD_TIMEOUT_MS) })
       .then((record) => findRetention(record, { spec, place: spec.store }))
       .catch(() => undefined);

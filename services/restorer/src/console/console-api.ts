@@ -65,7 +65,7 @@ const compress = promisify(gzip);
 const PINS_TIMEOUT_MS = 10_000;
 const NODES_PAUSE_MS = 5_000;
 
-/** Answers `etcdops.fleet` within this process. */
+/** A function that handles an `etcdops.fleet` request within this process, without NATS. */
 export type ReadFleet = (request: FleetRequest) => Promise<FleetAnswer>;
 
 interface ConsoleContext {
@@ -87,8 +87,8 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
-  // Inspect the repository now, because that records a changed retention. For an idle cluster, the retention warning would otherwise appear
-  // or disappear ten minutes late.
+  // Inspect the repository right after a change of the spec, because the inspection records a changed retention policy. For an idle
+  // cluster, the retention warning would otherwise appear or disappear ten minutes late.
   const unsubscribe = context.clusters.subscribe((change) => {
     if (change.kind === 'changed' && !isSameRetention(change.spec.retention, change.previous.retention)) {
       repositories.forget(change.spec.name);
@@ -146,8 +146,9 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
 }
 
 /**
- * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. Its reply contains
- * `reader`, which identifies a subject of that restorer, so that further requests reach the restorer that already has the revision open.
+ * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. The reply contains
+ * `reader`, which identifies a NATS subject of that restorer. Further requests use this subject, so they go to the restorer that already
+ * has the revision open.
  */
 export function createViewsApi(sessions: ReadSessions, views: ClusterViews): ApiEndpoint[] {
   const reader = `view.${sessions.reader}`;

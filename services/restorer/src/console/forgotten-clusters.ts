@@ -13,9 +13,10 @@ import {
 const READS = { readsAhead: 8 };
 
 /**
- * Returns the clusters in a store that a previous fleet backed up until it was lost, and that are missing from the current fleet. Such a
- * cluster is recognised by its last writer record: the same writer also backed up one of the `own` clusters, and stopped renewing both
- * records at about the same time. This excludes the clusters of other fleets, and clusters that were removed earlier.
+ * Returns the *forgotten* clusters in a store. These are clusters that a previous fleet backed up until that fleet was lost, and that are
+ * missing from the current fleet. Such a cluster is recognised by its last writer record. The writer in that record also backed up one of
+ * the current clusters (`own`), and stopped renewing both records at about the same time. This rule excludes the clusters of other fleets,
+ * and clusters that were removed earlier.
  */
 export async function findForgotten(
   store: ObjectStore,
@@ -28,7 +29,7 @@ export async function findForgotten(
       const newest = listed.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs).slice(0, 1);
       return await readWriters(store, cluster, newest, { signal });
     } catch (error) {
-      // Access is denied if the folder belongs to another team.
+      // Skip a folder to which access is denied, because it belongs to another team.
       if (isEtcdOpsError(error, 'STORE_DENIED')) return [];
       throw error;
     }

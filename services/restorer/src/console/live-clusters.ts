@@ -16,7 +16,7 @@ export interface LiveClustersOptions {
 interface Connected {
   /** The handlers of the console's calls, with their connection to etcd. */
   pages: Promise<LiveHandlers>;
-  /** Calls in progress. */
+  /** The number of calls in progress. */
   running: number;
   usedMs: number;
 }
@@ -31,7 +31,9 @@ export function isChange(call: LiveCall): boolean {
 /** Runs the web console's reads and edits on running etcd clusters. It connects on first use, and closes idle connections. */
 export class LiveClusters implements AsyncDisposable {
   readonly #options: LiveClustersOptions;
-  /** The open connections. The key includes the cluster and its credentials, so that changed credentials cause a new connection. */
+  /**
+   * The open connections to etcd. The map key includes the cluster and its credentials, so that changed credentials cause a new connection.
+   */
   readonly #connected = new Map<string, Connected>();
   readonly #idleTimer = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
 

@@ -22,8 +22,8 @@ export async function memberPools(
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
-  // A restorer is invisible between two of its pull requests, so a slower check follows. Most fleets have no member pools, and skip that
-  // check.
+  // The quick check misses a restorer that is between two pull requests, so a slower check follows. The slower check is skipped if no pool
+  // was found at all, as in most fleets.
   if (!seen.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,

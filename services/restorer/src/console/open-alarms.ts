@@ -8,7 +8,7 @@ import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
  */
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;
-/** How long a fleet report waits for the pins. The answer of a slower store is used by the next report. */
+/** How long a fleet report waits for the pins. If the store is slower, the pins appear in the next report. */
 const WAIT_MS = 500;
 
 type Open = NonNullable<ClusterReport['deletions']>;
@@ -21,8 +21,8 @@ interface PinReading {
 
 /**
  * Tracks which deletion alarms are still open. The uploader raises an alarm when a deletion of keys looks accidental, and pins the revision
- * before it. The alarm ends when the keys exist again, after a day, or when a user releases the pin. A released pin is visible only in the
- * store, so this class reads and caches the pins.
+ * before the deletion. The alarm ends when the keys exist again, after a day, or when a user releases the pin. Only the store shows that a
+ * pin was released, so this class reads the pins from the store and caches them.
  */
 export class OpenAlarms {
   readonly #pinsOf: (cluster: string) => Promise<readonly string[]>;

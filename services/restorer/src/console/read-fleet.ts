@@ -36,14 +36,17 @@ import { readInstances, unableMachinesOf } from '../unable-machines.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
-/** How long a listing is cached, so that all its pages are consistent and several gateways can share it. */
+/** How long the list of cluster reports is cached, so that all its pages are consistent and several gateways can share it. */
 const LISTING_TTL_MS = 2_000;
-/** How long the list of running services is cached. Detecting a missing service takes a second, so a listing never waits for it. */
+/**
+ * How long the list of running services is cached. A fleet report never waits for a new list, because detecting a missing service takes a
+ * second.
+ */
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
 /**
- * Delay before the first inspection of the repositories. It is short, because a repair can rewrite a lost record only if it was read
- * earlier.
+ * The delay before the first inspection of the repositories. It is short, because a repair can rewrite a lost metadata record only if an
+ * inspection has read that record before the loss.
  */
 const FIRST_RECONCILE_MS = 15_000;
 
@@ -126,7 +129,7 @@ export class FleetReader {
     for (let pauseMs = FIRST_RECONCILE_MS; ; pauseMs = this.#repositories.probePeriodMs) {
       await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
       if (signal.aborted) return;
-      // The services report an outage of NATS themselves.
+      // Ignore errors, because each service reports an outage of NATS itself.
       if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
     }
   }
@@ -138,7 +141,10 @@ export class FleetReader {
     this.#services = running && { atMs, running };
   }
 
-  /** Builds all reports. `isShown` is false if no client has asked, and only the background repairs need them. */
+  /**
+   * Builds the reports of all clusters. `isShown` is false if no client has requested the reports, and only the background repairs need
+   * them.
+   */
   async #list(isShown: boolean): Promise<Listing> {
     const [known, delivery, running] = await Promise.all([
       readAll(this.#buses),
@@ -172,7 +178,7 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   const [held, state, restores] = await Promise.all([
     owners(bus).all(),
     positions(bus).scan(),
-    // Restores are recorded in the account that requests come from.
+    // Read the last restores from the clients' NATS account (`ops`), where they are recorded.
     bus === ops ? [] : lastDone(ops).all('last.restore.'),
   ]);
   const durable = positions(bus).select(state, /^position\.[^.]+$/);

@@ -24,13 +24,17 @@ const PROBE_TIMEOUT_MS = 15_000;
 const DAMAGED_LISTING_MS = 10 * 60_000;
 /** Minimum interval between two requests for a test restore of one repository. */
 const ORDER_AGAIN_MS = 6 * 3_600_000;
-/** Tolerance for the time of a test restore. Its timestamp comes from another host's clock, and its record is uploaded a little later. */
+/**
+ * The tolerance when the time of a test restore is compared with a local time. The test's timestamp comes from another host's clock, and
+ * its record is uploaded a little later.
+ */
 const PROOF_DELAY_MS = 5 * 60_000;
 const WAITING = new Set(['nothing-proven', 'settings-weakened', ...LASTING]);
 
 /**
- * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` schedules the inspections. A *reading*
- * (`read`) inspects the whole repository. A *probe* (`confirm`) is a cheap check that the result of the last reading is still valid.
+ * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` schedules the inspections. The method
+ * `read` inspects the whole repository, and its result is called a *reading*. The method `confirm` is a *probe*: a cheap check that the
+ * last reading is still valid.
  */
 export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
@@ -39,14 +43,14 @@ export class RepositoryReader implements RepositorySource {
   /** The time at which a test restore was last requested, tracked separately for requests with and without an available decryption key. */
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
-  /** The state that probes compare with. It is set only if the last reading found nothing left to repair. */
+  /** The state of the repository with which probes compare. It is set only if the last inspection found nothing left to repair. */
   #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /**
-   * True if repairs were not allowed at the last reading. When they are allowed again, a new reading is forced, because a loss may not be
-   * recorded yet.
+   * True if repairs were not allowed during the last inspection. When they are allowed again, a new inspection is forced, because a loss of
+   * backups may not be recorded yet.
    */
   #isRepairDeferred = false;
-  /** The maximum age of the cached listing that the next reading may use. */
+  /** The maximum age of a cached listing of the store that the next inspection may use. */
   #listingAgeMs = Infinity;
 
   constructor(context: ServiceContext, loadIdentities: IdentityLoader, stop: AbortSignal) {
@@ -91,7 +95,7 @@ export class RepositoryReader implements RepositorySource {
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
       return await this.#healthy.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
     } catch {
-      // The probe fails, so a complete inspection follows, which reports the cause.
+      // Treat an error as a failed probe. A complete inspection then follows, and reports the cause.
       return false;
     }
   }
@@ -103,7 +107,7 @@ export class RepositoryReader implements RepositorySource {
   ): ReturnType<typeof readRepositoryProblems> {
     let keys: Promise<Identities | undefined> | undefined;
     const prover = {
-      // If a key cannot be read, the test restore fails and reports the cause.
+      // Ignore a decryption key that cannot be read. The test restore then fails, and reports the cause.
       identities: () => (keys ??= this.#loadIdentities(cluster).catch(() => undefined)),
       orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
     };
@@ -133,8 +137,8 @@ export class RepositoryReader implements RepositorySource {
   }
 
   /**
-   * Returns whether the repository is still only waiting for its first test restore, or for `gc confirm`. That state can last for days or
-   * months, so it must not cause a complete inspection every minute.
+   * Returns whether the repository's only problem is still that it waits for its first test restore, or for `gc confirm`. That state can
+   * last for days or months, so it must not cause a complete inspection every minute.
    */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));

@@ -4,21 +4,21 @@ import type { ClusterReport } from '@etcd-ops/bus';
 import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
 /**
- * Interval between inspections of a repository. Only an inspection detects outside changes to a store. It lists the newest objects in each
- * folder.
+ * The interval between inspections of a repository. An inspection lists the newest objects in each folder, and is the only way to detect
+ * changes that other programs make to a store.
  */
 const PERIOD_MS = 10 * 60_000;
-/** The interval grows by this time per cluster, so that a thousand clusters are read once an hour. */
+/** The inspection interval per cluster in a large fleet. With a thousand clusters, each repository is inspected once an hour. */
 const PERIOD_MS_PER_CLUSTER = 3_600;
-/** The shorter interval for a repository with a problem, so that a repair shows soon. */
+/** The shorter inspection interval for a repository with a problem, so that the status shows soon when the problem is fixed. */
 const TROUBLED_PERIOD_MS = 60_000;
-/** These problems are resolved only by the passing of time, so they do not shorten the interval. */
+/** The problems that only the passing of time resolves. They do not shorten the inspection interval. */
 export const LASTING = new Set(['gap', 'backups-lost']);
 /** A repository that has received new deltas is probed this many times per inspection interval. */
 const PROBES_IN_PERIOD = 12;
 /**
- * Delay between two inspections. The short delay applies to probes, which are cheap, and to first inspections, for which the heartbeat
- * waits.
+ * The pause between two inspections. The short pause applies to probes, because they are cheap. It also applies to the first inspection of
+ * each repository, because the heartbeat waits for those.
  */
 const PAUSE_MS = { usual: 250, short: 25 };
 /** Limits for `confirm`: the number of clusters per call, the timeout, and how long a result that missed the timeout stays usable. */
@@ -26,7 +26,7 @@ const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
 /** An inspection that takes longer than this continues in the background, while repositories in other stores are inspected. */
 const SLOW_MS = 2_000;
 const READINGS_MAX = 32;
-/** How long `refresh` waits for a reading. The result from a slower store goes into the next report. */
+/** How long `refresh` waits for an inspection. If the store is slower, the result goes into the next report. */
 const WAIT_MS = 500;
 /** The kinds of tasks that may create or resolve problems in a repository. */
 const TASKS = ['full', 'verify'];
@@ -34,34 +34,38 @@ const TASKS = ['full', 'verify'];
 /** The functions that inspect the repository of one cluster. They must not reject. */
 export interface RepositorySource {
   /**
-   * Inspects the whole repository. Returns undefined if that gave no result.
-   * @param recent The last reading, if it is due again only because it has a problem.
+   * Inspects the whole repository. Returns undefined if the inspection gave no result.
+   * @param recent The result of the last inspection. It is given if the inspection is repeated early only because that result has a
+   * problem.
    */
   read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
-  /** Runs a cheap probe. Returns true if the last reading found nothing to repair, and is still valid. */
+  /** Runs a cheap probe. Returns true if the last inspection found nothing to repair, and its result is still valid. */
   confirm(report: ClusterReport): Promise<boolean>;
 }
 
 interface RepositoryState {
   source: RepositorySource;
   reading?: RepositoryReading | undefined;
-  /** The `taskFingerprint` at the last reading. When it changes, a new reading is due. */
+  /** The `taskFingerprint` at the last inspection. When the fingerprint changes, a new inspection is due. */
   tasks?: string | undefined;
   readMs: number;
-  /** The time at which a reading or a probe last listed the store, and the last uploaded revision at that time. */
+  /** The time at which an inspection or a probe last listed the store, and the last uploaded revision at that time. */
   checkedMs: number;
   revision?: number | undefined;
-  /** True if the store did not respond to `confirm` in time. The cached reading is not trusted until the store responds. */
+  /** True if the store did not respond to `confirm` in time. The cached inspection result is not trusted until the store responds. */
   isOverdue?: boolean;
   running?: Promise<void> | undefined;
 }
 
-/** `read` inspects the whole repository, `repeat` does so early because it has a problem, and `probe` is the cheap check. */
+/**
+ * The kinds of check. `read` inspects the whole repository. `repeat` does the same ahead of schedule, because the repository has a problem.
+ * `probe` is the cheap check.
+ */
 type Work = 'read' | 'repeat' | 'probe';
 
 /**
- * Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. A *reading*
- * inspects a whole repository. A *probe* is a cheap check that the last reading is still valid.
+ * Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. A *reading* is
+ * the result of inspecting a whole repository. A *probe* is a cheap check that the last reading is still valid.
  */
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
@@ -85,9 +89,9 @@ export class RepositoryReadings {
   }
 
   /**
-   * Starts the readings that are due, given the reports of all clusters.
+   * Starts the inspections that are due, given the reports of all clusters.
    * @param isShown False if no client has requested the reports, and only the background repairs need them. A probe then replaces the
-   * periodic reading.
+   * periodic inspection.
    */
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
@@ -105,15 +109,15 @@ export class RepositoryReadings {
   }
 
   /**
-   * Checks the cached reading of one cluster, or the oldest cached readings, against the stores. Returns whether the check finished in
-   * time.
+   * Checks cached inspection results against the stores, either for one cluster or for the clusters with the oldest results. Returns
+   * whether the check finished in time.
    */
   async confirm(reports: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
     const chosen = this.#oldestFirst(reports)
       .filter(({ cluster }) => which === true || cluster === which)
       .slice(0, CONFIRM.clusters);
     const probe = async (report: ClusterReport): Promise<void> => {
-      // A reading that is in progress may have listed the store before this request, so wait for it and then start a new check.
+      // A running inspection may have listed the store before this request arrived, so wait for it and then start a new check.
       await this.#stateOf(report).running;
       await this.#run(report, 'probe', nowMs);
     };
@@ -129,16 +133,18 @@ export class RepositoryReadings {
     return hasEnded;
   }
 
-  /** Adds the last reading of its repository to a cluster's report. */
+  /** Adds the result of the last repository inspection to a cluster's report. */
   addTo(report: ClusterReport): ClusterReport {
     const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(report.cluster) ?? {};
     if (reading === undefined) return report;
-    // Allow extra time before expiry, because the next reading may have to wait for the readings of other clusters.
+    // Let the result expire later than one interval, because the next inspection may have to wait for the inspections of other clusters.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
     return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
 
-  /** Marks the cached reading as outdated after the repository has changed, so that the next report reads it again. */
+  /**
+   * Marks the cached inspection result as outdated after the repository has changed, so that the next report inspects the repository again.
+   */
   forget(cluster: string): void {
     const known = this.#known.get(cluster);
     if (known !== undefined) known.tasks = undefined;
@@ -151,7 +157,7 @@ export class RepositoryReadings {
   }
 
   #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
-    // A running capture counts too, because it may continue backups of which NATS has no record.
+    // Also include a cluster whose changes are being captured, because it may have older backups of which NATS has no record.
     const stored = reports.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
     return stored.toSorted((left, right) => this.#stateOf(left).checkedMs - this.#stateOf(right).checkedMs);
   }
@@ -166,7 +172,7 @@ export class RepositoryReadings {
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
-    // A reading has an expiry time, which must be renewed if the clock jumps forwards or backwards.
+    // Also probe if the clock has jumped forwards or backwards, because the expiry time of the inspection result must then be renewed.
     return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 

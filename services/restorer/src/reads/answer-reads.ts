@@ -22,7 +22,10 @@ import { parseBackupMoment } from './moment-of-word.ts';
 import { openFlushed, openPlanned, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
-/** An answer in pieces, which the caller packs into pages: `facts` are top-level fields, and each `entry` is appended to its `list`. */
+/**
+ * A reply in pieces, which the caller packs into pages. A piece with `facts` sets top-level fields, and a piece with an `entry` appends
+ * that entry to its `list`.
+ */
 type Parts = AsyncGenerator<ReadPart, void, undefined>;
 
 /** Handles `etcdops.get`, which reads keys from the backups as they were at one point in time. */
@@ -130,7 +133,7 @@ function pairPart({ key, createRevision, modRevision, version, value, lease }: K
   return { list: 'kvs', entry, bytes: { value } };
 }
 
-/** etcd prints lease ids in hex, as unsigned numbers. */
+/** Formats a lease id as etcd prints it, as an unsigned hexadecimal number. */
 function leaseField(lease: bigint): { lease?: string } {
   return lease === 0n ? {} : { lease: BigInt.asUintN(64, lease).toString(16) };
 }

@@ -34,8 +34,8 @@ export interface WritingContext {
 type Context = ReadContext & WritingContext;
 
 /**
- * Answers `etcdops.undelete`, which writes deleted keys from the backups into a running cluster. A first request returns only the plan and
- * a confirmation token. A second one with that token in `write` applies the plan, and adds an entry to the audit trail.
+ * Handles `etcdops.undelete`, which writes deleted keys from the backups into a running cluster. The first request returns only the plan
+ * and a confirmation token. A second request with that token in `write` applies the plan, and adds an entry to the audit trail.
  */
 export async function answerUndelete(message: UndeleteRequest, context: Context): Promise<ReadPart[]> {
   const { cluster, write: confirmation, user: _user, ...request } = message;

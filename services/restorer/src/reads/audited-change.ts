@@ -12,7 +12,7 @@ interface Outcome {
 
 interface Change<Report> {
   kind: 'undelete' | 'rollback';
-  /** The request. Its selection, its options and its user are recorded. */
+  /** The request. The audit entry records its selection of keys, its options and its user. */
   message: { cluster: string; write?: string };
   planned: { revision: number; timeline?: number | undefined };
   /** The number of keys that the plan changes. */

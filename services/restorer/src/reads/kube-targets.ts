@@ -8,8 +8,9 @@ const SUFFIX = '.kubeconfig';
 
 /**
  * Lists the Kubernetes API servers through which an undelete may recreate objects, as a map from name to kubeconfig path. An administrator
- * puts each `<name>.kubeconfig` into the cluster's credentials folder. A request can only choose among them, because a kubeconfig can run
- * programs and read files.
+ * configures an API server by putting the file `<name>.kubeconfig` into the cluster's credentials folder. A request can select one of these
+ * files by name, but cannot send its own kubeconfig. That would be unsafe, because a kubeconfig can make the restorer run programs and read
+ * files.
  */
 export async function listKubeTargets(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
   if (directory === undefined) return new Map();

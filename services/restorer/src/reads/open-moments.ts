@@ -9,7 +9,10 @@ export interface UsedMoment extends Disposable {
   moment: StoredMoment;
 }
 
-/** A request to open a point in time. `name` identifies it, and the other fields determine when it gets a concurrency slot. */
+/**
+ * A request to open a point in time. `name` identifies the point in time. The other fields determine when the request gets a concurrency
+ * slot.
+ */
 export interface WantedMoment {
   name: string;
   cluster: string;
@@ -34,9 +37,9 @@ interface Opened {
 }
 
 /**
- * A reference-counted cache of open points in time (moments). Each is etcd's key space at one past revision, rebuilt from the backups.
- * Opening one is expensive, so only a few are opened at a time. Each stays open for `idleMs` after its last read, because data from
- * encrypted backups is not cached on disk.
+ * A reference-counted cache of open points in time, which the code calls moments. An open point in time is etcd's key space at one past
+ * revision, rebuilt from the backups. Opening one is expensive, so only a few are opened at a time. Each stays open for `idleMs` after its
+ * last read, because data from encrypted backups is not cached on disk and would have to be rebuilt.
  */
 export class OpenMoments implements AsyncDisposable {
   readonly #opened = new Map<string, Opened>();

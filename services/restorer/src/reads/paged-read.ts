@@ -34,7 +34,7 @@ export class PagedRead implements AsyncDisposable {
     if (number === this.#number + 1) {
       this.#number = number;
       this.#page = this.#next(this.#page);
-      // The client may have stopped waiting. It gets the error when it requests the page again.
+      // Avoid an unhandled rejection if the client has stopped waiting. The client gets the error when it requests the page again.
       this.#page.catch(() => undefined);
     }
     if (number !== this.#number || this.#page === undefined) throw noSuchPage();

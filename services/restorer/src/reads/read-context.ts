@@ -17,7 +17,7 @@ import { specOf } from '../accept-request.ts';
 import { targetOfRequest } from '../restore-request.ts';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
-/** What all reads of a restorer share. */
+/** The state that all read requests to a restorer share. */
 export interface ReadContext {
   service: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore' | 'secrets'>;
   moments: OpenMoments;
@@ -48,7 +48,7 @@ export async function openFlushed(
   const { name } = specOf(service, request.cluster);
   const flush = { upTo: momentOf(request), timeoutMs: READ_FLUSH_MS, signal };
   return await listBackups({
-    // Waiting does not help for a secondary store, which receives new deltas only with its next copy.
+    // Do not wait for the upload when reading a secondary store, which receives new deltas only with the next copy task.
     flush: () => (request.destination === undefined ? flushEvents(service.bus, name, flush) : undefined),
     list: () => openRepository(request, context),
   });

@@ -10,7 +10,7 @@ export interface ListedPart {
   bytes?: Record<string, Uint8Array | undefined>;
 }
 
-/** Fields and lists of a page, without the fields that every page has. */
+/** The fields and lists that are specific to one page of a reply. The fields that every page has are not included. */
 export type PageContent = Record<string, unknown>;
 
 /** Base64 needs four characters for three bytes. */

@@ -40,14 +40,17 @@ const PAGE_OVERHEAD_BYTES = 8 * 1024;
  * subject on which the client requests the following one.
  */
 export class ReadSessions implements AsyncDisposable {
-  /** A random id in the subjects of further pages, which routes their requests to this restorer. */
+  /**
+   * A random id of this restorer. It is part of the NATS subjects for further pages, so that requests for those pages come to this
+   * restorer.
+   */
   readonly reader = randomUUID().slice(0, 8);
   readonly #options: ReadSessionsOptions;
   readonly #stop = new AbortController();
   readonly #moments: OpenMoments;
   /**
-   * The sessions, least recently used first. A session with `isKept` remains after its last page, so that a lost reply can be requested
-   * again.
+   * The sessions, least recently used first. A session with `isKept` remains after its last page was sent, so that the client can request
+   * that page again if the reply is lost.
    */
   readonly #reads = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
   readonly #evictionTimer = setInterval(() => this.#evict(READS_MAX), READ_IDLE_MS / 4).unref();
@@ -77,12 +80,13 @@ export class ReadSessions implements AsyncDisposable {
     const sizeMax = Math.min(PAGE_BYTES_MAX, ops.maxPayloadBytes - PAGE_OVERHEAD_BYTES);
     const read = new PagedRead(pagesOf(partsOf(context), sizeMax));
     const id = randomUUID();
-    // The console sends many small requests, and simply repeats one if its reply is lost. Keeping them would evict the sessions of other
-    // clients.
+    // Do not keep finished sessions of the console. It sends many small requests, and simply repeats a request if the reply is lost. Its
+    // sessions would evict those of other clients.
     const begun = { name, read, isKept: name !== 'view' };
     this.#reads.set(id, begun);
     const first = await this.page(id, 0);
-    // A slow change has returned a `next` subject by now. Keep its result, so that the client can ask again without repeating it.
+    // Keep the session of a request that modifies a cluster. If the request was slow, the client has received a `next` subject, and can ask
+    // there for the result without repeating the modification.
     begun.isKept ||= isChange;
     return first;
   }

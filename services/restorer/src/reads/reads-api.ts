@@ -97,7 +97,7 @@ export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
   });
 }
 
-/** `etcdops.undelete`: returns its plan like a read, and writes to the cluster once the plan is confirmed. */
+/** Creates the endpoint `etcdops.undelete`. It returns its plan page by page, and writes to the cluster once the plan is confirmed. */
 export function createUndeleteApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'undelete',
@@ -108,7 +108,7 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
   });
 }
 
-/** `etcdops.rollback`: works like `etcdops.undelete`. */
+/** Creates the endpoint `etcdops.rollback`, which works like `etcdops.undelete`. */
 export function createRollbackApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'rollback',
@@ -120,8 +120,8 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
 }
 
 /**
- * Builds the whole reply before yielding its first part. A client may take a minute per page, and a plan's values must not stay in memory
- * that long.
+ * Builds the whole reply before yielding its first part, so that the plan can be released at once. A client may take a minute per page, and
+ * the plan's values must not stay in memory that long.
  */
 async function* allAtOnce(
   answer: () => Promise<ReadPart[]>,

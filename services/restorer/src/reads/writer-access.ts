@@ -26,8 +26,8 @@ export function credentialsFolder(cluster: string, directory: string): string {
 }
 
 /**
- * Works like `writerAccess`, but for the cluster of an EtcdBackup it first tries the Secret that the Kubernetes operator creates while a
- * task runs. That Secret contains the same files, and its name is derived from the cluster's name.
+ * Works like `writerAccess`. For the cluster of an EtcdBackup, it first tries the Secret that the Kubernetes operator creates while a task
+ * runs. That Secret contains the same files as a credentials directory, and its name is derived from the cluster's name.
  */
 export async function resolveWriterAccess(
   spec: ClusterSpec,

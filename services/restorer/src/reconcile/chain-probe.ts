@@ -10,8 +10,8 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * Minimum interval between listings of the newest deltas. With a heartbeat every 30 seconds, every second probe lists them. Without a
- * heartbeat, every probe does.
+ * The minimum interval between listings of the newest deltas. If a heartbeat is configured, a probe runs every 30 seconds, and every second
+ * probe lists the deltas. Without a heartbeat, probes are rarer, and every probe lists them.
  */
 const DELTAS_PAUSE_MS = 45_000;
 
@@ -40,7 +40,7 @@ export class ChainProbe {
   }
 
   /**
-   * Returns false if the caller has to inspect the whole repository again.
+   * Runs the probe. Returns false if the caller has to inspect the whole repository again.
    * @param durable The last revision that the services had uploaded before this call.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */

@@ -27,8 +27,8 @@ import {
 import { isSameRetention, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Backoff between the full snapshots that a repair requests. It doubles while they do not fix the problem, as when the store deletes each
- * snapshot.
+ * The backoff between the full snapshots that a repair requests. It doubles for as long as the new snapshots do not fix the problem, for
+ * example because the store deletes each snapshot.
  */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
 
@@ -53,8 +53,8 @@ interface Observed extends RepositoryContents {
 export class RepositoryRepair {
   readonly #context: Context;
   /**
-   * The last seen `cluster.json`, which is kept so that it can be rewritten. Without this copy, only `etcd-ops init` could recreate its
-   * shared secrets.
+   * The last seen content of `cluster.json`, which is kept so that a lost file can be rewritten. Without this copy, only `etcd-ops init`
+   * could recreate the shared secrets in that file.
    */
   #record: ClusterRecord | undefined;
   #timelines = new Map<number, TimelineRecord>();
@@ -93,8 +93,8 @@ export class RepositoryRepair {
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     const isRecorded = await this.#recordRetention(observed);
     if (!this.#hadFull && last?.summary['store'] !== store.description) return isRecorded;
-    // Wait if the last full snapshot failed, because the scheduler retries it. Also wait if one has just finished, because the listing may
-    // not include it.
+    // Request no full snapshot if the last one failed, because the scheduler retries it. Also request none if a snapshot has just finished,
+    // because the listing may not include it yet.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
     const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
@@ -109,8 +109,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Writes a changed retention policy to `cluster.json`, from which `status` reads it. For an idle cluster, it would otherwise be written
-   * only when garbage collection next deletes something.
+   * Writes a changed retention policy to `cluster.json`, from which `status` reads the policy. For an idle cluster, the policy would
+   * otherwise be written only when garbage collection next deletes something.
    */
   async #recordRetention({ spec, store, line, backups: { record }, signal }: Observed): Promise<boolean> {
     const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
@@ -123,8 +123,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Requests a full snapshot if the chain is broken or cannot be decrypted. No loss is reported if a snapshot is already queued, as after a
-   * new timeline.
+   * Requests a full snapshot if the backup chain is broken or cannot be decrypted. No loss of backups is reported if a snapshot is already
+   * queued, for example because a new timeline has begun.
    */
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
@@ -133,8 +133,8 @@ export class RepositoryRepair {
     const { count, nextMs } = this.#fullBackoff;
     if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // `gap` is the closest cause that uploaders of etcd-ops 0.5 accept. With `request`, they would write into the mount point of an
-    // unmounted disk.
+    // Use the cause `gap`, which is the most fitting cause that uploaders of etcd-ops 0.5 accept. With the cause `request`, they would
+    // write into the mount point of an unmounted disk.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
@@ -148,7 +148,7 @@ export class RepositoryRepair {
 
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
     const current = line.durable?.timeline;
-    // Retention deletes the record of an earlier timeline after deleting its last full snapshot.
+    // Consider only timelines with a full snapshot, because retention deletes the record of an old timeline after its last full snapshot.
     const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
     const records = new Map<number, TimelineRecord>();
     let loss: Loss | undefined;
@@ -170,8 +170,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Rebuilds a missing timeline record from the backups. It waits until the uploader has reached that timeline, because the uploader pins
-   * the last state of the previous timeline only if the record does not exist yet.
+   * Rebuilds a missing timeline record from the backups. It does so only after the uploader has reached that timeline. The uploader pins
+   * the last state of the previous timeline only if the record does not exist yet, so an earlier record would prevent that pin.
    */
   async #inferTimeline(
     cluster: string,
@@ -191,8 +191,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Returns whether `cluster.json` was missing only because it had never been written. An uploader writes it before each full snapshot,
-   * possibly just after the inspection. Imported backups may have no `cluster.json`, so this method creates it for them.
+   * Returns whether `cluster.json` was missing only because it had never been written. An uploader writes the file before each full
+   * snapshot, possibly just after the inspection. Imported backups may have no `cluster.json`, so this method creates the file for them.
    */
   async #ensureFirstRecord(observed: Observed): Promise<boolean> {
     const { spec, store, inventory, backups, signal } = observed;
@@ -214,8 +214,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Infers what was lost if `cluster.json` is missing or new. A scheduled full snapshot may have recreated it before this inspection. An
-   * emptied local directory does not count as a loss, because only a user can start a new repository there.
+   * Infers what was lost if `cluster.json` is missing or new. The file is new if a scheduled full snapshot has recreated it before this
+   * inspection. An emptied local directory is not reported as a loss, because only a user can start a new repository there.
    */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
     if (typeof record !== 'object') return record === 'later-format' ? undefined : 'records';
@@ -233,7 +233,8 @@ export class RepositoryRepair {
     const found = await findClusterRecord(store, cluster, signal);
     if (found === 'later-format') return;
     const fresh = await this.#newRecord(observed);
-    // The earlier secrets are encrypted to the earlier recipients.
+    // Reuse the old record's secrets only if the encryption settings are unchanged, because the secrets are encrypted to the old
+    // recipients.
     const earlier = isDeepStrictEqual(this.#record?.spec?.['encryption'], spec.encryption) ? this.#record : undefined;
     const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof found === 'object' && found) };
     record.losses = [...(record.losses ?? []).filter((loss) => loss.what !== what), { what, at }];
@@ -242,13 +243,17 @@ export class RepositoryRepair {
   }
 }
 
-/** Allows repairs only while capture is running, or if deltas are off. A daemon that is not capturing may be on a cloned host. */
+/**
+ * Returns whether repairs are allowed. They are allowed only while changes are being captured, or if deltas are disabled. A daemon that is
+ * not capturing may be running on a cloned host.
+ */
 export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport): boolean {
   return snapshots.deltaPeriodMs === 0 || capture?.watching === true;
 }
 
 /**
- * Returns the loss that the last full snapshot task reported. If the bucket was emptied while no daemon ran, only that task saw it empty.
+ * Returns the loss of backups that the last full snapshot task reported. If the bucket was emptied while no daemon was running, only that
+ * task saw the empty bucket.
  */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
   const { emptiedAfter, store: emptied } = last?.summary ?? {};
@@ -260,7 +265,8 @@ function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: La
 }
 
 /**
- * Checks that an object from the inspection still exists. The disk may have been unmounted since, and its mount point would accept writes.
+ * Checks that the store is still mounted, by looking for an object that the inspection found. If the disk has been unmounted since, a
+ * repair would write into the empty mount point.
  */
 async function isMounted({ store, inventory: { cluster, timelines }, backups }: Observed): Promise<boolean> {
   const recorded = timelines.findLast(({ record }) => record !== undefined);

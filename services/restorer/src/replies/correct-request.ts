@@ -9,9 +9,15 @@ import { changed, proposalsFor, type Proposal } from './proposals.ts';
 import { tryProposal, type ReplyHost } from './try-proposal.ts';
 
 const CLUSTERS_MAX = 20;
-/** Endpoints whose requests are never corrected. Only the console sends them, and a `live` request may contain passwords and values. */
+/**
+ * The endpoints for which no corrected request is suggested. Only the console calls them, and a `live` request may contain passwords and
+ * values.
+ */
 const OF_PROGRAMS = new Set(['live', 'view', 'view-here', 'page']);
-/** Minimum time for testing a correction, even if the reply is already late. It is enough for the checks that do not need the store. */
+/**
+ * The minimum time for a dry run of a corrected request, even if the reply is already late. It is enough for the checks that do not need
+ * the store.
+ */
 const TRIAL_MS_MIN = 300;
 const FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {
@@ -67,13 +73,14 @@ export async function correctRequest(
     Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
   );
   const chosen = found ?? (cluster === undefined || isOfJob ? SHOW_CLUSTERS : showMoments(cluster));
-  // If the best proposal failed with a second error, that error explains why the suggestion does less than the original request.
+  // If the best proposal failed its dry run with another error, include that error. It explains why the suggested request does less than
+  // the original request.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
   return { ...known, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };
 }
 
-/** Returns whether the error is a mistake in the request. A corrected request does not help during an outage. */
+/** Returns whether the error is a mistake in the request. Other errors, such as an outage, cannot be fixed by a corrected request. */
 function isMistake(error: Refusal): boolean {
   return statusOf({ error }) < 500 || /^(?:TARGET_|MEMBER_ALONE|LOSS_OPEN|NOTHING_TO_DO)/.test(error.code);
 }
@@ -87,8 +94,8 @@ function withNamesInPlace(given: Fields, names: readonly unknown[]): Fields {
 }
 
 /**
- * Sets the field `cluster` to the cluster that the user most likely meant. If the request matched no cluster, it also returns the first
- * known names.
+ * Sets the field `cluster` to the cluster that the user most likely meant. If the request matched no cluster, it also returns the names of
+ * the first few known clusters.
  */
 function mendCluster(
   { fields, notes }: MendedFields,

@@ -14,7 +14,7 @@ import {
 import type { ClusterReport, FleetAnswer, Verdict } from '@etcd-ops/bus';
 import { formatTime, shellLine } from '@etcd-ops/texts';
 
-/** The information from which a fleet's health is judged. The health of a cluster without a report is unknown. */
+/** The information from which a fleet's health is evaluated. The health of a cluster without a report is unknown. */
 export type FleetFacts = Pick<FleetAnswer, 'clusters' | 'services' | 'lastApply' | 'degradedNodes'>;
 
 interface Finding {

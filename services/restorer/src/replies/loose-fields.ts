@@ -12,8 +12,8 @@ export function isFields(value: unknown): value is Fields {
 }
 
 /**
- * Parses the fields of a refused request leniently. It also accepts `prod`, `cluster=prod`, and `{cluster:prod}`, which results when a
- * shell strips the double quotes. Returns undefined unless the whole text can be parsed.
+ * Parses the fields of a refused request leniently. Besides JSON, it accepts `prod`, `cluster=prod` and `{cluster:prod}`. The last form
+ * results when a shell strips the double quotes. Returns undefined unless the whole text can be parsed.
  */
 export function readLooseFields(text: string): Fields | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;

@@ -21,11 +21,11 @@ const PLACES = ['dataDir', 'dataDirs', 'walDir', 'startFiles'];
 const BUMPS = ['safeBump', 'bumpRevision', 'markCompacted'];
 
 /**
- * Lists the requests that the user may have meant by a refused request, the most likely first. These rules always hold:
+ * Lists corrected versions of a refused request, with the most likely first. These rules always hold:
  * - No proposal selects a different point in time. If a field that selects the point in time was dropped, there are no proposals.
  * - No proposal writes to a running cluster, cancels a job or releases a pin.
- * - If a field was dropped from a restore, only its plan is proposed, because that field may have been a point in time or a limit.
- * - If a field was dropped from a read, the proposal shows no values, because it might now match secrets.
+ * - If a field was dropped from a restore, only a plan is proposed, because that field may have been a point in time or a limit.
+ * - If a field was dropped from a read, the proposal shows no values, because the read might now match secrets.
  * @param root The directory below which this restorer writes.
  */
 export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFields, root?: string): Proposal[] {

@@ -10,7 +10,7 @@ const PARTS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
 );
 
-/** Rewrites the texts of a reply that are in fields with these names. */
+/** Applies `rewrite` to the texts in the reply fields that `names` lists. */
 export function rewriteFields(reply: Fields, names: readonly string[], rewrite: (text: string) => string): Fields {
   const visit = (name: string, value: unknown): unknown => {
     if (Array.isArray(value)) return value.map((one) => visit(name, one));
@@ -26,8 +26,8 @@ export function withPrefixedCommands(reply: Fields): Fields {
 }
 
 /**
- * Adds the field `paste`, which has the command with the deployment's prefix. `command` and `follow` stay unchanged, because scripts add
- * their own prefix to them.
+ * Adds the field `paste`, which contains the suggested command with the deployment's prefix. The fields `command` and `follow` stay
+ * unchanged, because scripts add their own prefix to them.
  */
 function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {

@@ -23,7 +23,7 @@ export function typedZoneOf(body: unknown): string | undefined {
   const [time] = isFields(body) ? TIME_FIELDS.flatMap((name) => typedTimeOf(name, body[name]) ?? []) : [];
   if (time === undefined) return undefined;
   const name = time.zone.name();
-  // This is ICU's name for a `TZ` that it cannot read, and `Intl` refuses it.
+  // `Etc/Unknown` is ICU's name for a `TZ` value that it cannot read. `Intl` refuses that name, so use the offset instead.
   return name === undefined || name === 'Etc/Unknown' ? formatOffset(time.zone.offsetMs(time.timeMs)) : name;
 }
 

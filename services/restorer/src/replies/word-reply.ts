@@ -14,8 +14,8 @@ const REPLY_MS_MAX = 3_000;
 const EARLIER_MS_MAX = 500;
 
 /**
- * Prepares a reply for human readers. It adds a suggested correction to a refusal, and mentions the previous restore in the reply to a
- * restore. It also converts times to the user's time zone, and adds the deployment's prefix to commands.
+ * Prepares a reply for human readers. It adds a suggested correction if the request was refused. In the reply to a restore request, it
+ * mentions the previous restore. It also converts times to the user's time zone, and adds the deployment's prefix to commands.
  */
 export async function wordReply(answer: Fields, asked: AnsweredRequest, host: ReplyHost): Promise<string> {
   const untilMs = monotonicMs() + stretched(REPLY_MS_MAX) - asked.elapsedMs;

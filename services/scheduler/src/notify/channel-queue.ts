@@ -6,11 +6,11 @@ import type { Channel } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
 
-/** The schema allows this many events in a call. */
+/** The maximum number of events in one call to a receiver, as the notification schema defines it. */
 export const EVENTS_MAX = 100;
 /**
- * Maximum number of queued events per channel; more are dropped. NATS delivers at most 1,000 unacknowledged messages, and one channel must
- * not use them all.
+ * The maximum number of queued events per channel. Further events are dropped. NATS delivers at most 1,000 unacknowledged messages, and one
+ * channel must not use up that limit.
  */
 export const QUEUED_EVENTS_MAX = 500;
 const RATE_LIMIT_PAUSE_MS_FIRST = 10_000;
@@ -24,7 +24,7 @@ export interface QueueOptions {
   clock: Clock;
 }
 
-/** A channel whose last call has failed. */
+/** A notification channel whose last delivery has failed. */
 export interface DeliveryFailure {
   channel: string;
   /** The time of the first failure since the last success. */
@@ -73,7 +73,7 @@ export class ChannelQueue {
     return monotonicMs(this.#options.clock) >= this.#pausedUntilMs;
   }
 
-  /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether the receiver accepted them. */
+  /** Sends up to `EVENTS_MAX` events, and drops them if all attempts fail. Returns whether the receiver accepted them. */
   deliver(events: readonly NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     if (this.#queuedEvents + events.length > QUEUED_EVENTS_MAX) {
       this.#logLoss(events, {
@@ -193,7 +193,10 @@ function isPermanent(error: unknown): boolean {
   return error instanceof DeliveryError && !error.isTransient;
 }
 
-/** Returns the backoff after a rate limit. Four such pauses outlast the ten minutes for which DingTalk blocks a robot. */
+/**
+ * Returns the backoff after a receiver has reported a rate limit. Four such pauses are longer than the ten minutes for which DingTalk
+ * blocks a bot.
+ */
 function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
   if (limitedMs === undefined) return undefined;

@@ -7,7 +7,7 @@ export type ChatFormatName = (typeof CHAT_FORMATS)[number];
 /** The request and response format of the bots of a chat service. */
 export interface ChatFormat {
   title: string;
-  /** Matches the host names of its webhooks. */
+  /** Matches the host names of the chat service's webhooks. */
   hosts: RegExp;
   /** Minimum interval between two messages, from the service's rate limit. */
   paceMs: number;
@@ -25,11 +25,11 @@ export interface ChatFormat {
   causes: Readonly<Record<number, string>>;
 }
 
-/** A zero-width space ends the tag: `<at user_id="all">` in Feishu, `<@all>` in WeCom. */
+/** Disables mention tags, such as `<at user_id="all">` in Feishu and `<@all>` in WeCom, by inserting a zero-width space. */
 const withoutMentions = (text: string): string => text.replaceAll(/<(?=at\b|@)/gi, '<\u200B');
 
 export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
-  // docs.slack.dev, "Rate limits": one message a second, beyond that 429 with Retry-After.
+  // Slack allows one message a second, and answers further messages with 429 and Retry-After (docs.slack.dev, "Rate limits").
   slack: {
     title: 'Slack',
     hosts: /^hooks\.slack(?:-gov)?\.com$/,
@@ -41,7 +41,7 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     rateCodes: [],
     causes: {},
   },
-  // open.dingtalk.com, custom robots: 20 messages a minute, beyond that a block of ten minutes.
+  // DingTalk allows 20 messages a minute, and blocks a bot that sends more for ten minutes (open.dingtalk.com, custom robots).
   dingtalk: {
     title: 'DingTalk',
     hosts: /^oapi\.dingtalk\.(?:com|io)$/,
@@ -65,8 +65,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
       310_000: 'the signature, the keyword or the IP address does not match the settings of the robot',
     },
   },
-  // open.feishu.cn, custom bots: 100 messages a minute. The signature is an HMAC of an empty message, with the timestamp and the secret as
-  // its key.
+  // Feishu allows 100 messages a minute (open.feishu.cn, custom bots). The signature is an HMAC of an empty message, and the HMAC key
+  // consists of the timestamp and the secret.
   feishu: {
     title: 'Feishu',
     hosts: /^open\.(?:feishu\.cn|larksuite\.com)$/,
@@ -90,7 +90,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
       19_024: 'the message does not contain the keyword of the bot',
     },
   },
-  // developer.work.weixin.qq.com/document/path/91770: 20 messages a minute, of 2,048 bytes. The key in the address is the only secret.
+  // WeCom allows 20 messages a minute, each of up to 2,048 bytes (developer.work.weixin.qq.com/document/path/91770). The key in the URL is
+  // the only secret.
   wecom: {
     title: 'WeCom',
     hosts: /^qyapi\.weixin\.qq\.com$/,
@@ -102,7 +103,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     rateCodes: [45_009, 45_033],
     causes: { 93_000: 'the key of the robot is wrong' },
   },
-  // MicrosoftDocs/msteams-docs, "Rate limiting for connectors": 60 messages in 30 s. Five texts with their cards stay below its 28 KB.
+  // Teams allows 60 messages in 30 s (MicrosoftDocs/msteams-docs, "Rate limiting for connectors"). Five texts with their cards stay below
+  // its size limit of 28 KB.
   teams: {
     title: 'Teams',
     hosts: /\.webhook\.office\.com$/,
@@ -115,7 +117,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     rateCodes: [],
     causes: {},
   },
-  // discord.com/developers/docs, "Execute Webhook": 2,000 characters. Without `wait`, a message that is not saved returns no error.
+  // Discord allows 2,000 characters per message (discord.com/developers/docs, "Execute Webhook"). Without the parameter `wait`, it returns
+  // no error for a message that it did not save.
   discord: {
     title: 'Discord',
     hosts: /^(?:(?:canary|ptb)\.)?discord(?:app)?\.com$/,

@@ -2,7 +2,10 @@ import type { NotifiedEvent } from '@etcd-ops/bus';
 import { withCommandPrefix, type Language, commandPrefix } from '@etcd-ops/texts';
 import type { ChatFormat } from './chat-formats.ts';
 
-/** Maximum number of chat messages per call. Further events are only counted, so that the chat stays readable. */
+/**
+ * The maximum number of chat messages for one notification. For further events, only their number is shown, so that the chat stays
+ * readable.
+ */
 const MESSAGES_MAX = 5;
 /** Every message has this prefix, because a bot can be configured to accept only messages with a keyword. */
 const PREFIX = '[etcd-ops] ';

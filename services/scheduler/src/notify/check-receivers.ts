@@ -24,7 +24,10 @@ export async function checkReceivers({
   return unusable;
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID, as a local failure, if this process cannot use a channel. */
+/**
+ * Checks that this process can use every notification channel.
+ * @throws EtcdOpsError CONFIG_INVALID if it cannot. The error is marked as specific to this machine.
+ */
 export async function requireReceivers(settings: Partial<Notifications>): Promise<void> {
   const [unusable] = await checkReceivers(settings);
   if (unusable === undefined) return;

@@ -8,7 +8,7 @@ import { Webhook } from './webhook.ts';
 
 export type Channel = (notification: Notification, signal: AbortSignal) => Promise<void>;
 
-/** The configured notification channels. Each throws DeliveryError, or EtcdOpsError CONFIG_INVALID for an unreadable file. */
+/** Creates the configured notification channels. A channel throws DeliveryError, or EtcdOpsError CONFIG_INVALID for an unreadable file. */
 export function createChannels(
   settings: Notifications,
   clock: Clock,

@@ -15,7 +15,7 @@ export class DeliveryError extends Error {
   }
 }
 
-/** Returns only the code or name of the error, because its message would reveal the URL. */
+/** Returns only the code or name of an error, because the error's message would reveal the secret webhook URL. */
 export function reasonOf(error: unknown): string {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') {

@@ -9,9 +9,9 @@ export const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
- * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). The watcher cannot distinguish
- * a restore with a revision bump from a compaction that it has missed, so this waits for the next full snapshot. That snapshot's `origins`
- * list the restores that it shows, each with the restored `revision` and the bumped revision `startsAt`.
+ * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). To the watcher, a restore with
+ * a revision bump looks the same as a compaction of revisions that it has missed. This function therefore waits for the next full snapshot.
+ * The `origins` of that snapshot list the detected restores, each with the restored `revision` and the bumped revision `startsAt`.
  */
 export async function explainGap(
   event: LocalizedEvent,
@@ -34,7 +34,10 @@ export async function explainGap(
   return event;
 }
 
-/** Returns the restore whose revision bump explains a jump from the revision `after` to `before`, so that no revision is lost. */
+/**
+ * Returns the restore whose revision bump explains a jump from the revision `after` to the revision `before`. If there is such a restore,
+ * no revision was lost.
+ */
 export function findBump(
   origins: readonly Origin[],
   { after, before }: { after: number; before: number },

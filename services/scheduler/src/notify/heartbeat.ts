@@ -7,7 +7,10 @@ import { isWebPage, readAddress, readBodyStart } from './webhook.ts';
 
 /** The heartbeat interval. It is short enough for a monitor that expects one call per minute. */
 const INTERVAL_MS = 30_000;
-/** These HTTP statuses suggest that the check was deleted from the monitor, which would then raise no alarm when the calls stop. */
+/**
+ * The HTTP statuses which suggest that the check was deleted from the external monitor. The monitor would then raise no alarm when the
+ * heartbeats stop.
+ */
 const PERMANENT_STATUSES = [401, 403, 404, 410];
 export const HEARTBEAT_CHANNEL = 'heartbeat';
 
@@ -39,7 +42,7 @@ export class Heartbeat {
     return monotonicMs(this.#options.clock) >= this.#dueMs;
   }
 
-  /** Contains one entry after the monitor has rejected a call, and is empty again once a call succeeds. */
+  /** The list of rejected heartbeats. It has one entry after the monitor has rejected a call, and is empty again once a call succeeds. */
   get refusals(): RejectedCalls {
     return this.#refusals;
   }
@@ -60,7 +63,8 @@ export class Heartbeat {
       this.#refusals = [];
     } catch (error) {
       if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
-      // A monitor that has never been reached may not expect calls yet, and then raises no alarm of its own.
+      // Report repeated failures if the monitor has never been reached. Such a monitor may not expect calls yet, and would then raise no
+      // alarm itself.
       const isUnusable = this.#isFailing && !this.#hasSucceeded;
       this.#isFailing = true;
       if (error instanceof DeliveryError && (isUnusable || !error.isTransient) && this.#refusals.length === 0) {
@@ -72,8 +76,8 @@ export class Heartbeat {
 }
 
 /**
- * Sends a GET, which is all that older versions of Uptime Kuma take (`/api/push/:pushToken` in server/routers/api-router.js). `isPage` is
- * true if the response is an HTML page, which suggests a wrong address or a login page.
+ * Calls the heartbeat URL. It uses GET, because older versions of Uptime Kuma accept no other method (`/api/push/:pushToken` in
+ * server/routers/api-router.js). `isPage` is true if the response is an HTML page, which suggests a wrong address or a login page.
  * @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file.
  */
 export async function callHeartbeat(

@@ -11,26 +11,26 @@ function hasOneAddress({ url, urlFile }: { url?: string; urlFile?: string }): bo
   return (url === undefined) !== (urlFile === undefined);
 }
 
-/** The notification settings. Secrets, which often include the webhook URL, are read from files for each call. */
+/** The notification settings. Secrets, which often include the webhook URL, are read from their files again for each notification. */
 export const notificationsSchema = z
   .strictObject({
     webhook: z
       .strictObject({
         ...addressShape,
-        /** Lines of `Name: value`, such as `Authorization: Bearer ...`. */
+        /** A file with HTTP headers, one `Name: value` per line, such as `Authorization: Bearer ...`. */
         headersFile: pathSchema.exactOptional(),
         /** The payload format. By default it is detected from the URL of a known chat service, and is otherwise json. */
         format: z.enum(['json', ...CHAT_FORMATS, 'pagerduty']).exactOptional(),
-        /** Signs messages to DingTalk and Feishu, or holds the integration key of PagerDuty. */
+        /** A file with the secret that signs messages to DingTalk and Feishu, or with the integration key of PagerDuty. */
         secretFile: pathSchema.exactOptional(),
       })
       .refine(hasOneAddress, ONE_ADDRESS)
       .exactOptional(),
-    /** A program with its arguments. It gets the JSON on standard input, without a shell. */
+    /** A program with its arguments. It is run without a shell, and gets the notification as JSON on standard input. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
     /** A URL that is called regularly while the backups are current. */
     heartbeat: z.strictObject(addressShape).refine(hasOneAddress, ONE_ADDRESS).exactOptional(),
-    /** Default: see `eventsWanted`. */
+    /** The kinds of event to send. `eventsWanted` defines the default. */
     on: z.array(z.enum(NOTIFIED_EVENTS)).min(1).exactOptional(),
     language: z.enum(['en', 'zh']).exactOptional(),
     /** Minimum interval between calls; events in between are sent together. */

@@ -27,7 +27,9 @@ import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 /** An event with its text in both languages. If the event causes a problem, the description of the problem is appended to `text`. */
 export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
 
-/** Returns the notification events for a task result. Their ids depend only on the result, so a redelivery gives the same ones. */
+/**
+ * Returns the notification events for a task result. The event ids depend only on the result, so a redelivered result gives the same ids.
+ */
 export function eventsOfResult(text: string): LocalizedEvent[] {
   const result = taskResultSchema.safeParse(tryParseJson(text)).data;
   return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
@@ -37,7 +39,7 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   const { taskId, kind: taskKind, cluster, finishedAt: at, failure, attempt } = result;
   const base = { at, cluster, taskId, taskKind };
   if (!result.ok) {
-    // The first failure was reported, and the scheduler repeats the task until it succeeds.
+    // Send nothing for a repeated task. Its first failure was already reported, and the scheduler repeats the task until it succeeds.
     if (isRepeatedTask(taskId)) return [];
     const text = {
       en: `The ${taskKind} task of ${cluster} failed after ${attempt} attempts.`,
@@ -61,7 +63,10 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   ];
 }
 
-/** Returns the events for a dead letter. Only unreadable tasks are reported here, because other failures are in the task history. */
+/**
+ * Returns the events for a dead letter, which is a task that was given up. Only unreadable tasks are reported here, because other failures
+ * are in the task history.
+ */
 export function eventsOfDead(
   text: string,
   { subject, sequence }: { subject: string; sequence: number },
@@ -173,7 +178,10 @@ export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording
   return { ...event, text: whole, problem: { id, command, manual, severity, message, ...opened } };
 }
 
-/** Returns whether a user requested the task. Its failure leaves no lasting problem, so it is sent as an event and never resolved. */
+/**
+ * Returns whether a user requested the task. The failure of such a task leaves no lasting problem, so it is sent as a one-time event,
+ * without a later resolved notification.
+ */
 export function isUserRequest({ taskKind = '' }: Pick<NotifiedEvent, 'taskKind'>): boolean {
   return ['restore', 'undelete', 'rollback'].includes(taskKind);
 }

@@ -19,9 +19,12 @@ import type { Sender } from './sender.ts';
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
 const STANDBY_POLL_MS = 500;
-/** JetStream's redelivery timeout. It covers the default retries of one call and of the call before it in the queue. */
+/**
+ * The time after which JetStream redelivers an unacknowledged message. It is long enough for two notifications in a row, each with the
+ * default retries.
+ */
 const ACK_WAIT_MS = 30 * 60_000;
-/** Older events are not sent when notifications are switched on again. */
+/** The maximum age of an event. Older events are not sent when notifications are switched on again. */
 const AGE_MS_MAX = 86_400_000;
 
 export interface NotifierOptions {
@@ -49,7 +52,7 @@ const EVENT_SOURCES: readonly EventSource[] = [
 
 /**
  * Turns task results and dead letters in JetStream into notifications, until the signal is aborted. Only one scheduler, the active sender,
- * does so. It acknowledges (`settle`) a message after the delivery, so each event is sent at least once, always with the same id.
+ * does this. It acknowledges a message (`settle`) only after the delivery, so each event is sent at least once, always with the same id.
  */
 export async function runNotifier(options: NotifierOptions): Promise<void> {
   await Promise.all(EVENT_SOURCES.map(async (source) => await follow(source, options)));
@@ -84,8 +87,8 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
         if (signal.aborted) batch.filter(hasEvents).giveBack();
         else await batch.filter(hasEvents).settle();
       };
-      // The delivery is not awaited, so that a slow channel or a gap that waits for a full snapshot does not delay later events. JetStream
-      // redelivers unacknowledged messages.
+      // Do not await the delivery, so that later events are not delayed by a slow channel, or by a gap report that waits for a full
+      // snapshot. Nothing is lost in a crash, because JetStream redelivers unacknowledged messages.
       const finished = finish()
         .catch(() => undefined)
         .finally(() => waiting.delete(finished));

@@ -13,14 +13,14 @@ export interface Incidents {
 
 export type PagedEvent = NotifiedEvent & { incidents?: Incidents };
 
-/** Recognises the URL of PagerDuty's Events API v2. Other paths of these hosts belong to integrations that have formats of their own. */
+/** Recognises the URL of PagerDuty's Events API v2. Other paths on the same hosts belong to integrations that expect other formats. */
 export function isPagerDuty({ hostname, pathname }: URL): boolean {
   return /^events(?:\.eu)?\.pagerduty\.com$/.test(hostname) && /^\/v2\/enqueue\/?$/.test(pathname);
 }
 
 /**
- * Converts an event into PagerDuty events: a firing alert triggers, and a resolved one resolves. A test does both, so that it leaves no
- * open incident.
+ * Converts a notification event into PagerDuty events. A firing alert triggers an incident, and a resolved alert resolves it. A test
+ * notification does both, so that it leaves no open incident.
  */
 export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[] {
   const { id, what, at, cluster, text, problem, incidents } = event;

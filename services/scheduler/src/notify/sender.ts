@@ -22,21 +22,23 @@ export class Sender {
     return [...this.#queues.keys()];
   }
 
-  /** A channel is listed from its first failed call until a call succeeds. */
+  /** The channels that are failing. A channel is listed from its first failed delivery until a delivery succeeds. */
   get deliveryFailures(): DeliveryFailure[] {
     return [...this.#queues.values()].flatMap(({ failure }) => failure ?? []);
   }
 
-  /** The webhook's URL file is read each time, because it may change. */
+  /** Returns which channels are chats or pagers. The webhook's URL file is read each time, because it may change. */
   async findKinds(): Promise<ChannelKinds> {
     const { webhook } = this.#options.settings;
-    // A file that cannot be read is reported by the call that needs it.
+    // Ignore a file that cannot be read here. The delivery that needs the file reports the error.
     const read = webhook && (await readWebhook(webhook).catch(() => undefined));
     if (read?.format === 'pagerduty') return { webhook: 'pager' };
     return read?.chat === undefined ? {} : { webhook: 'chat' };
   }
 
-  /** Replaces the counter, because a daemon has new metrics after each restart of its services. */
+  /**
+   * Sets the metric that counts notifications. It must be replaced because a daemon creates new metrics whenever it restarts its services.
+   */
   countIn(counter: SchedulerMetrics['notifications']): void {
     this.#counter = counter;
   }
@@ -60,8 +62,8 @@ export class Sender {
   /** Makes one delivery attempt with the events that `compose` builds just before the call. Returns whether the receiver accepted any. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // Every channel gets the same alerts, so only the last working channel counts them in the metric. If a command is configured, it is
-    // that channel, and it gets the alerts ungrouped.
+    // Count the alerts in the metric only for the last working channel, because every channel gets the same alerts. If a command is
+    // configured, the command is the last channel, and it gets the alerts ungrouped.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

@@ -1,7 +1,8 @@
 const WORKFLOW_HOSTS = /\.(?:logic\.azure\.(?:com|us|cn)|api\.powerplatform\.com)$/;
 
 /**
- * Returns whether a URL may be a Teams workflow. Other flows of Power Automate and Logic Apps share these hosts, and may expect our JSON.
+ * Returns whether a URL may be a Teams workflow. That is not certain, because other Power Automate and Logic Apps flows use the same hosts,
+ * and may expect the etcd-ops JSON format.
  */
 export function isMicrosoftWorkflow({ hostname }: URL): boolean {
   return WORKFLOW_HOSTS.test(hostname);
@@ -9,7 +10,8 @@ export function isMicrosoftWorkflow({ hostname }: URL): boolean {
 
 /**
  * Returns a message with an Adaptive Card for each text ("Send Adaptive Cards using an Incoming Webhook" in MicrosoftDocs/msteams-docs).
- * Unlike a TextBlock, a TextRun has no Markdown (the schema of Adaptive Cards 1.2), so keys and commands are shown as they are.
+ * The cards use a TextRun, which unlike a TextBlock does not interpret Markdown (see the schema of Adaptive Cards 1.2). So key names and
+ * commands are shown unchanged.
  */
 export function teamsMessage(texts: readonly string[]): object {
   const attachments = texts.map((whole) => ({

@@ -1,8 +1,8 @@
 import { EtcdOpsError, type LocalizedText, plainValue } from '@etcd-ops/core';
 
 /**
- * The error for a file that has more text after its URL. Versions up to 0.5 joined the URL and that text, so a daemon still starts with
- * such a file.
+ * The error for a URL file that has more text after the URL. It does not prevent a daemon from starting, because versions up to 0.5
+ * accepted such a file and joined the URL with that text.
  */
 export class AmbiguousUrlError extends EtcdOpsError {
   constructor(path: string, line: number) {
@@ -23,8 +23,9 @@ export class AmbiguousUrlError extends EtcdOpsError {
 const CONTINUATION = /^(?!\W?https?:\/\/|SEC)[!-~]+$/;
 
 /**
- * Returns the one URL in the text of a file. No message quotes the text, which is a secret.
- * @param warn Is called if several lines are read as one URL, because a stray word looks like the rest of a wrapped one.
+ * Returns the single URL in the text of a file. Error messages never quote the text, because it is a secret.
+ * @param warn Called if several lines are joined into one URL. A warning is needed because a stray word looks the same as the rest of a
+ * wrapped URL.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 export function parseUrlFile(text: string, path: string, warn?: (warning: LocalizedText) => void): URL {
@@ -46,7 +47,7 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
       message: { en: `${path} contains no http or https URL`, zh: `${path} 中没有 http 或 https 的 URL` },
     });
   }
-  // A query may contain blanks. So within a line, only a second URL or a secret of DingTalk counts as further text.
+  // The query of a URL may contain spaces. So on the URL's own line, only a second URL or a DingTalk secret is treated as extra text.
   const extra = lines.find((line) => line !== found || /\s(?:https?:\/\/|SEC)/.test(line.value));
   if (extra !== undefined) {
     throw new AmbiguousUrlError(path, extra.number);

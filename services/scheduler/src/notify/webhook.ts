@@ -35,7 +35,10 @@ export class Webhook {
   /** The progress of the current notification, so that a retry continues with the first message that was not accepted. */
   #progress = { id: '', messages: 0 };
 
-  /** @param logger Gets a warning if a receiver returns a web page. Without a logger, as for a test message, such a call fails instead. */
+  /**
+   * @param logger Gets a warning if a receiver returns a web page. Without a logger, as for a test message, such a response fails the
+   * delivery instead.
+   */
   constructor(webhook: WebhookSettings, { timeoutMs, language }: Notifications, clock: Clock, logger?: Logger) {
     this.#settings = { ...webhook, timeoutMs, ...(language && { language }) };
     this.#clock = clock;
@@ -62,7 +65,9 @@ export class Webhook {
     }
   }
 
-  /** Returns functions that build the calls. Each call is built just before it is sent, because its signature contains the time. */
+  /**
+   * Returns functions that build the HTTP requests. Each request is built just before it is sent, because its signature contains the time.
+   */
   #callsOf(notification: Notification, { url, format, chat, secret }: ReadWebhook): (() => Call)[] {
     const textsFor = (service: ChatFormat): string[] =>
       chatMessages(notification.happenings, service, this.#settings.language ?? 'en');
@@ -115,19 +120,20 @@ export class Webhook {
     if (!isWebPage(answer)) {
       return;
     }
-    // Users write their own receivers for these formats. One that works may answer with a page, and a retry would be a duplicate.
+    // Only warn for these formats, because users write their own receivers for them. A working receiver may answer with a web page, and a
+    // retry would then send a duplicate.
     if (this.#logger !== undefined && (format === 'json' || format === 'slack')) {
       this.#logger.warn({ channel: 'webhook' }, 'A receiver answers with a web page');
       return;
     }
-    // It may be the page of a gateway during maintenance, so the call is retried.
+    // Retry the call, because the response may be the maintenance page of a gateway.
     throw new DeliveryError('The webhook returned a web page instead of an acknowledgement', true);
   }
 }
 
 /**
  * Returns whether a response body is a web page. The content type is ignored, because many frameworks label even a plain `ok` as text/html.
- * Some also wrap that word in tags.
+ * Some frameworks also wrap the `ok` in HTML tags.
  */
 export function isWebPage(answer: string): boolean {
   return (
@@ -213,7 +219,9 @@ export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' 
   return url === undefined ? parseUrlFile(await readSmall(urlFile!), urlFile!) : new URL(url);
 }
 
-/** Returns a warning for each URL file whose lines had to be joined. An unusable file is reported when a call needs it. */
+/**
+ * Returns a warning for each URL file whose lines had to be joined. An unusable file is not reported here, but when a delivery needs it.
+ */
 export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];
   for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((one) => one !== undefined)) {

@@ -5,7 +5,7 @@ export const TEXT_LENGTH_MAX = 4_096;
 
 /** Supplies the connection flags for the commands that a notification suggests. */
 export interface CommandContext {
-  /** Returns the flags for the command with these words. */
+  /** Returns the connection flags for a command, which is given as a list of words. */
   flags?: (command: readonly string[]) => readonly string[];
   /** Whether the backups are encrypted and the services do not have the private key, so that the user must supply it. */
   lacksKey?: boolean | undefined;

@@ -1,14 +1,16 @@
 import type { LoggedAlert } from '@etcd-ops/bus';
 
 /**
- * How long a chat message is delayed to collect more clusters of an alert group. `oneCause` is Alertmanager's default `group_interval`.
- * Problems that only have the same text (`alike`) may be separate emergencies, so their delay is shorter.
+ * How long a chat message is delayed, so that it can report several clusters with the same problem at once. `oneCause` applies if the
+ * problems share a cause, and equals Alertmanager's default `group_interval`. `alike` applies if the problems only have the same text. That
+ * delay is shorter, because such problems may be separate emergencies.
  */
 const GROUP_INTERVAL_MS = { oneCause: 300_000, alike: 60_000 };
 
 /**
- * Returns the alerts that are due in a chat, with one list for each message. The first alert of a group is sent at once. Later
- * ones are batched unless they raise the severity, and resolved ones wait for the rest of their group.
+ * Returns the alerts to send to a chat now, as one list for each chat message. The first alert of a group is sent at once. Later alerts of
+ * the group are delayed and sent together, unless one of them is the group's first critical alert. A resolved alert is delayed while other
+ * alerts of its group are still firing. Each delay is limited by `GROUP_INTERVAL_MS`.
  * @param unsent The alerts that the channel has not received.
  */
 export function groupForChat(
@@ -32,7 +34,7 @@ export function groupForChat(
   });
 }
 
-/** The alerts of schedulers up to 0.5 have no group. */
+/** Returns the key of an alert's group. Schedulers up to version 0.5 recorded no group, so each of their alerts forms a group by itself. */
 function groupKey({ group, key }: LoggedAlert): string {
   return group?.key ?? key;
 }

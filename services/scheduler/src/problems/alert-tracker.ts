@@ -7,11 +7,14 @@ import type { Finding, Observation } from './observation.ts';
 
 /** An alert is resolved once its problem has been absent for this long. If the problem returns sooner, the alert keeps firing. */
 const CLEAR_MS = 15_000;
-/** After a problem has been less severe for this long, its alert is downgraded, so that a new worsening is sent again. */
+/**
+ * How long a problem must stay less severe before its alert is downgraded. After the downgrade, the alert is sent again if the problem gets
+ * worse again.
+ */
 const REDUCED_MS = 300_000;
 /**
- * The smallest difference between the wall clock and the monotonic clock that counts as a clock step. Smaller differences come from reading
- * the clocks one after the other.
+ * The smallest change in the difference between the wall clock and the monotonic clock that is treated as a clock step. Smaller changes
+ * occur simply because the two clocks are read one after the other.
  */
 const CLOCK_STEP_MS_MIN = 1_000;
 const CLOCK_STEPS_KEPT = 8;
@@ -36,12 +39,12 @@ export class AlertTracker {
   #absentSinceMs = new Map<string, number>();
   #lastMs = 0;
   #wallAheadMs: number | undefined;
-  /** The last steps of the clock. A time below `toMs` was read before its step. */
+  /** The most recent steps of the wall clock. A timestamp below `toMs` was taken before that step. */
   #steps: { stepMs: number; toMs: number }[] = [];
 
   /**
-   * Shifts the recorded times when the wall clock is stepped, so that a step neither fires nor delays an alert. The times are wall-clock
-   * times because notifications include them.
+   * Shifts the recorded times when the wall clock is stepped, so that a step neither fires nor delays an alert. The tracker records
+   * wall-clock times, because notifications show them.
    */
   followClock(wallAheadMs: number): void {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
@@ -56,7 +59,10 @@ export class AlertTracker {
     this.#flaps = new FlapDetector();
   }
 
-  /** Records the current problems. `open` lists the firing alerts. A problem counts as absent only if its source could be read. */
+  /**
+   * Records the current problems. `open` lists the firing alerts. A problem is treated as absent only if the data in which it would appear
+   * could be read.
+   */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
     this.#lastMs = nowMs;
     const firing = new Map(open.map((alert) => [alert.key, alert]));
@@ -65,8 +71,8 @@ export class AlertTracker {
     const present = Map.groupBy(observation.findings, alertKey);
     for (const [key, findings] of present) this.#notePresent(key, findings);
     for (const [key, { problem, lastMs }] of this.#seen) {
-      // A pending outage is dropped as soon as it ends, because it may have been a leader election. Other pending alerts survive short
-      // interruptions, as in a crash loop.
+      // Drop the pending alert for an outage as soon as the outage ends, because it may have been only a leader election. Other pending
+      // alerts are kept if their problem disappears briefly, as it does in a crash loop.
       if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) this.#seen.delete(key);
     }
     const absent = open.filter(
@@ -77,14 +83,14 @@ export class AlertTracker {
       one.isExpected === true ||
       this.#isLateByStep(one.problem) ||
       inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
-    // The pending time of an inhibited alert begins when its cause is resolved.
+    // If an alert is inhibited because another alert reports its cause, its pending time begins only when that cause is resolved.
     for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
     this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
   }
 
   /**
-   * Returns whether backups only look late because the clock was stepped. A daemon uploads nothing while it waits for the previous daemon,
-   * and a clock step makes that pause look long.
+   * Returns whether backups only look late because the clock was stepped. A new daemon uploads nothing while it waits to take over from the
+   * previous daemon, and a clock step makes that pause look long.
    */
   #isLateByStep(problem: HealthProblem): boolean {
     if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
@@ -107,7 +113,7 @@ export class AlertTracker {
     const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
     // The pending time also restarts if different members are affected, because a rolling restart takes down one member after the other.
     const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
-    // An outage counts from the time that the watcher reports, because the observations of a large fleet are far apart.
+    // Measure an outage from the start time that the watcher reports, because a large fleet is observed only at long intervals.
     const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;
     this.#seen.set(key, { ...worst, key, firstMs: isSame ? before.firstMs : Math.min(sinceMs, nowMs), lastMs: nowMs });
   }
@@ -119,7 +125,7 @@ export class AlertTracker {
     this.#flappingKeys = this.#flaps.flappingKeys();
   }
 
-  /** Returns the causes of the last observation, each with its worst problem. */
+  /** Returns the alerts whose problems were present in the last observation, each with its worst problem. */
   present(): ActiveAlert[] {
     return [...this.#seen.values()].filter(({ lastMs }) => lastMs === this.#lastMs);
   }
@@ -134,7 +140,7 @@ export class AlertTracker {
     return sinceMs !== undefined && this.#lastMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
   }
 
-  /** Returns the reduced scope of a firing alert's problem, once the improvement has lasted long enough. */
+  /** Returns the lower severity or smaller extent of a firing alert's problem, once the improvement has lasted long enough. */
   reducedScope(alert: LoggedAlert): Scope | undefined {
     const seen = this.#seen.get(alert.key);
     if (seen === undefined || this.#flappingKeys.has(alert.key) || seen.lastMs - seen.firstMs < REDUCED_MS) {

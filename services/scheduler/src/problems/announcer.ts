@@ -15,13 +15,19 @@ import type { Finding, Observation } from './observation.ts';
 import { firingEvent, resolvedEvent, toLoggedAlert } from './problem-events.ts';
 import { isDueToFire, AlertTracker } from './alert-tracker.ts';
 
-/** Other senders leave an alert alone for this long after one has claimed it. It covers the default interval and timeout of a call. */
+/**
+ * How long other senders do not send an alert after one sender has claimed it. The time covers the default interval between deliveries plus
+ * the timeout of one delivery.
+ */
 const CLAIM_MS = 30_000;
-/** How often the log is reloaded to see what other senders recorded. The interval is shorter while local changes are not yet shared. */
+/**
+ * How often the notification log is reloaded to see what other senders recorded. The interval is shorter while local changes have not yet
+ * been written to the shared log.
+ */
 const RELOAD_MS = { shared: 300_000, unshared: 20_000 };
 /**
- * How long a sent event is remembered while its problem is not yet observed. The time is longer for problems of a repository, which is read
- * less often.
+ * How long a sent event is remembered while its problem has not yet appeared in an observation. The time is longer for the problems of a
+ * repository, because repositories are read less often.
  */
 const EVENT_MEMORY_MS = { task: 60_000, repository: 600_000 };
 /** A resolved alert that no receiver accepts is dropped after a day. */
@@ -30,7 +36,7 @@ const END_AGE_MS_MAX = 86_400_000;
 export interface AnnouncerOptions {
   notificationLog: NotificationLog;
   sender: Pick<Sender, 'channels' | 'findKinds' | 'isReady' | 'offer'>;
-  /** The event type under which alerts are sent: `problem`, or `failure` for receivers that may not know the former. */
+  /** The event type under which alerts are sent. It is `problem`, or `failure` for receivers that may not know the type `problem`. */
   what: NotifiedEvent['what'];
   wording: Wording;
   clock: Clock;
@@ -39,18 +45,21 @@ export interface AnnouncerOptions {
 }
 
 /**
- * Reconciles the observed problems with the notification log: fires new alerts, resolves old ones, and sends both. The log records each
- * alert and the channels that have received it, and is shared with other senders. A sender claims an alert there before it sends it. An
- * alert's scope is its severity and what it affects, and a larger scope sends it again.
+ * Reconciles the observed problems with the notification log. It fires new alerts, resolves old alerts, and sends notifications for both.
+ * The log records each alert and the channels that have received it, and is shared with other senders. A sender claims an alert in the log
+ * before sending it. An alert's *scope* is its severity and what it affects. If the scope grows, the alert is sent again.
  */
 export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #id = randomUUID();
   readonly #tracker = new AlertTracker();
-  /** The problems that a notification about a task result has already reported, by alert key. They stay until the log records that. */
+  /**
+   * The problems that a notification about a task result has already reported, by alert key. An entry is kept until the notification log
+   * records that delivery.
+   */
   readonly #reported = new Map<string, { channels: readonly string[]; scope: Scope; untilMs: number }>();
   readonly #read: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
-  /** The call that each channel has queued or in flight. */
+  /** The delivery that each channel has queued or in progress. */
   readonly #calls = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
@@ -91,9 +100,9 @@ export class Announcer {
   }
 
   /**
-   * Records what has changed, and starts the calls that are due, without waiting for them.
-   * @param term Identifies this process's term as the active sender. Without one, nothing is sent.
-   * @param isLast The process is exiting, so pending alerts fire at once.
+   * Records the changed alerts, and starts the deliveries that are due, without waiting for them.
+   * @param term Identifies this process's term as the active sender. If it is undefined, nothing is sent.
+   * @param isLast True if the process is exiting, so that pending alerts fire at once.
    */
   async step(term: unknown, signal: AbortSignal, isLast = false): Promise<void> {
     const { notificationLog, clock, sender } = this.#options;
@@ -125,19 +134,22 @@ export class Announcer {
     }
   }
 
-  /** Waits until the calls that have begun are over and recorded. */
+  /** Waits until all started deliveries have finished and are recorded. */
   async flush(): Promise<void> {
     await Promise.all(this.#calls.values());
   }
 
-  /** Each change of the notification log reads and then writes it, so two must not overlap. */
+  /** Runs changes of the notification log one at a time, because each change reads the log and then writes it. */
   #serialize<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#logTail.then(work);
     this.#logTail = turn.catch(() => undefined);
     return turn;
   }
 
-  /** Returns the channels to which an event has reported the problem. An event with a lower impact does not count. */
+  /**
+   * Returns the channels to which an event has already reported the problem. An event that reported a less severe form of the problem is
+   * ignored.
+   */
   #reportedTo(key: string, scope: Scope): readonly string[] {
     const reported = this.#reported.get(key);
     return reported === undefined || scope.impact > reported.scope.impact ? [] : reported.channels;
@@ -159,7 +171,7 @@ export class Announcer {
       // Once a shared cause fires for one cluster, the pending alerts of the other clusters fire with it.
       const joins = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
       if (!(isLast || reported.length > 0 || joins || isDueToFire(active))) continue;
-      // Another sender may have recorded the cause just now.
+      // Skip an alert whose cause is already firing. Another sender may have recorded that cause just now.
       if (reported.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
       fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reported] });
     }
@@ -194,12 +206,15 @@ export class Announcer {
     return scope === undefined && sentTo.length === alert.sentTo.length ? alert : { ...alert, ...scope, sentTo };
   }
 
-  /** Returns the next call of each channel that is ready: the alerts of each message, the most urgent first. */
+  /**
+   * Returns what to send next to each channel that is ready. The result has one list of alerts for each message, with the most urgent
+   * message first.
+   */
   #dueMessages(candidates: readonly LoggedAlert[], all: readonly LoggedAlert[]): Map<string, LoggedAlert[][]> {
     const { sender, clock } = this.#options;
     const present = new Set(this.#tracker.present().map(({ key }) => key));
     const sendable = candidates
-      // A firing alert is sent only while its problem is observed, and a resolved one only while it is not.
+      // A firing alert is sent only while its problem is present, and a resolved alert only while its problem is absent.
       .filter((alert) => present.has(alert.key) === isFiring(alert))
       .toSorted((left, right) => urgency(right) - urgency(left));
     const due = new Map<string, LoggedAlert[][]>();
@@ -246,7 +261,7 @@ export class Announcer {
     const changes: Changes = new Map();
     for (const { key, beganAt, endedAt } of sent) {
       const alert = notificationLog.alerts.get(key);
-      // The problem may have ended or grown during the call.
+      // Skip an alert that has changed, because its problem may have ended or grown during the delivery.
       if (alert?.beganAt !== beganAt || alert.endedAt !== endedAt) continue;
       const sentTo = union(alert.sentTo, [channel]);
       const { claim: _, ...unclaimed } = alert;
@@ -257,7 +272,10 @@ export class Announcer {
   }
 }
 
-/** Returns whether a task failed on the store's credentials. Backups then fail too, and their alert covers the task. */
+/**
+ * Returns whether a task failed because of the store's credentials. Backups then fail too, so the alert about failing backups also covers
+ * this task.
+ */
 function affectsWholeStore(finding: Finding): boolean {
   const { problem } = finding;
   return (
@@ -279,7 +297,10 @@ function isNewOrWorse(scope: Scope, alert: LoggedAlert | undefined): boolean {
   return alert === undefined || alert.endedAt !== undefined || exceeds(scope, alertScope(alert));
 }
 
-/** Ranks critical alerts above warnings, and those above resolved alerts, because a chat shows only the first messages of a call. */
+/**
+ * Ranks critical alerts above warnings, and warnings above resolved alerts. The order matters because only the first few messages of a
+ * notification are sent to a chat.
+ */
 function urgency({ endedAt, severity }: LoggedAlert): number {
   return endedAt === undefined ? 1 + Number(severity === 'critical') : 0;
 }

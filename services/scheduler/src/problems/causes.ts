@@ -4,7 +4,10 @@ import type { Finding } from './observation.ts';
 
 export { OUTAGE_IDS };
 
-/** For each alert group, the groups of more severe problems that replace it. A replaced alert does not count as resolved. */
+/**
+ * For each alert group, the groups of more severe problems that replace it. An alert that is replaced in this way is not reported as
+ * resolved.
+ */
 const WORSE_FORMS: Readonly<Record<string, readonly string[]>> = {
   'near-default-quota': ['almost-full', 'refuses-writes'],
   'almost-full': ['refuses-writes'],
@@ -63,9 +66,13 @@ export function extentOf(problem: HealthProblem): string[] {
   return [facts[extent] ?? []].flat().map(String);
 }
 
-/** Returns the keys of the alerts that inhibit this problem, because it is only their consequence. */
+/**
+ * Returns the keys of the alerts that inhibit the alert for this problem. They report possible causes, of which this problem would be only
+ * a consequence.
+ */
 export function inhibitingKeys({ cluster, problem, isOfStandby }: Finding): string[] {
-  // Standby daemons may reach different members, and so classify one outage differently. These kinds therefore inhibit each other.
+  // Standby daemons may reach different members, and so report the same outage as different kinds of problem. The kinds of outage therefore
+  // inhibit each other.
   const isOutageOfStandby = isOfStandby === true && OUTAGE_IDS.includes(problem.id);
   const causes = isOutageOfStandby ? OUTAGE_IDS.filter((id) => id !== problem.id) : (ruleOf(problem).causes ?? []);
   // A cause with a leading slash is already the key of a fleet-wide alert.

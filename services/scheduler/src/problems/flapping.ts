@@ -5,14 +5,14 @@ import type { Finding } from './observation.ts';
 /** The time window within which the durations of a recurring problem are added up. */
 const WINDOW_MS = 600_000;
 /**
- * The minimum total duration that counts as flapping. The leader elections of a rolling restart take less, and so do two restarts of a
- * single-member cluster.
+ * The minimum total duration of a problem that is treated as flapping. The leader elections of a rolling restart take less time, and so do
+ * two restarts of a single-member cluster.
  */
 const TOTAL_MS_MIN = 60_000;
 const EPISODES_MIN = 3;
 /**
- * The longest time that one observation can account for. Normally it covers the time since the previous observation, but the process may
- * have been paused.
+ * The longest duration that one observation adds to a problem's total. An observation normally adds the time since the previous
+ * observation, but that time is too long if the process was paused.
  */
 const SAMPLE_MS_MAX = 30_000;
 /** A flapping problem is resolved when it has been absent for this long, as with `keep_firing_for` in Prometheus. */
@@ -50,7 +50,7 @@ export class FlapDetector {
   }
 
   /**
-   * Returns when a problem began to flap, once its occurrences add up to twice its pending time.
+   * Returns when a problem began to flap, once its occurrences add up to twice the time for which its alert must be pending.
    * @param firing The keys of the firing alerts. One alert covers all kinds of problem that are counted together.
    */
   flappingSinceMs(finding: Finding, firing: ReadonlySet<string>): number | undefined {
@@ -78,7 +78,9 @@ export class FlapDetector {
   }
 }
 
-/** Returns the key under which flapping is counted. Each member has its own, so that a rolling restart does not count as flapping. */
+/**
+ * Returns the key under which flapping is counted. Each member has a separate key, so that a rolling restart is not treated as flapping.
+ */
 function seriesName(finding: Finding): string {
   const { cluster, problem } = finding;
   if (OUTAGE_IDS.includes(problem.id)) return causeKey(cluster, 'outage');

@@ -2,7 +2,7 @@ import type { HealthProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { extentOf } from './causes.ts';
 
-/** How bad a problem is, and what it affects. Only scopes of the same alert can be compared. */
+/** How severe a problem is, and what it affects. Two scopes can be compared only if they belong to the same alert. */
 export interface Scope {
   impact: number;
   /** What is affected, such as the names of the members that are down. */
@@ -10,8 +10,8 @@ export interface Scope {
 }
 
 /**
- * Ranks the problems that share the alert for failing backups, higher being worse. A failed full snapshot has 0, because deltas are still
- * stored. At 2, changes no longer reach the store (`not-stored`) or are not even read from etcd (`not-captured`).
+ * Ranks the problems that share the alert for failing backups. A higher number is worse. A failed full snapshot has the rank 0, because
+ * deltas are still uploaded. At rank 2, changes no longer reach the store (`not-stored`), or are not even read from etcd (`not-captured`).
  */
 const IMPACTS: Record<string, number> = {
   'store-unreadable': 1,
@@ -27,7 +27,10 @@ export function problemScope(problem: HealthProblem): Scope {
   return { impact: IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0, extent: extentOf(problem) };
 }
 
-/** Returns the scope with which an alert was logged. Schedulers up to 0.5 recorded no impact, so it is derived from the id. */
+/**
+ * Returns the scope with which an alert was logged. Schedulers up to version 0.5 recorded no impact, so for their alerts it is derived from
+ * the problem's id.
+ */
 export function alertScope({ id, impact = IMPACTS[id] ?? 0, extent }: LoggedAlert): Scope {
   return { impact, extent };
 }

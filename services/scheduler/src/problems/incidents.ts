@@ -1,5 +1,6 @@
-// A pager keeps one incident for each key, and a further event for an acknowledged incident only adds a log entry ("Send an Alert Event" in
-// PagerDuty/developer-docs). So the alerts of one cause share a key, and an alert that becomes worse gets a new one.
+// Assigns alerts to the incidents of a pager. A pager keeps one incident for each key, and a further event for an acknowledged incident
+// only adds a log entry ("Send an Alert Event" in PagerDuty/developer-docs). So alerts with the same cause share an incident key, and an
+// alert that becomes worse gets a new key, which pages again.
 import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Incidents } from '../notify/pagerduty-events.ts';
 import { alertScope } from './impact.ts';
@@ -33,7 +34,7 @@ export function assignIncidents(
 
 function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: LoggedAlert | undefined): string {
   const { key, group, beganAt, impact, extent, sentTo } = alert;
-  // The event of a failed task has opened an incident under the alert's own key.
+  // If the alert was already reported by the event of a failed task, reuse the incident that this event opened under the alert's key.
   if (sentTo.length > 0) return key;
   if (worst !== undefined && worst.key !== key && compare(alert, worst) <= 0) return incidentOf(worst);
   if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
@@ -41,7 +42,7 @@ function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: 
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }
 
-/** Notes that the event of a failed task has opened a further incident, which must end with the alert. */
+/** Records that the event of a failed task has opened an additional incident, which must be resolved together with the alert. */
 export function withIncidentOfEvent(alert: LoggedAlert): LoggedAlert {
   return keysOf(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...keysOf(alert)] };
 }

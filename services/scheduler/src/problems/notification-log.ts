@@ -11,14 +11,14 @@ export interface SharedLog {
   write(alerts: readonly LoggedAlert[]): Promise<boolean>;
 }
 
-/** `undefined` removes the alert of a key. */
+/** Changes to the notification log, by alert key. The value `undefined` removes the alert. */
 export type Changes = Map<string, LoggedAlert | undefined>;
 
 const fileSchema = z.object({ notices: z.array(noticeSchema), unshared: z.array(z.string()) });
 
 /**
- * Records which alerts were sent to which channels. The shared storage may be what is broken, so a change takes effect locally
- * and is shared later. A local file keeps such changes across a restart.
+ * Records which alerts were sent to which channels. The alert may be about the shared storage itself, so a change takes effect locally
+ * first and is written to the shared storage later. A local file keeps unshared changes across a restart.
  */
 export class NotificationLog {
   readonly #shared: SharedLog | undefined;
@@ -50,7 +50,7 @@ export class NotificationLog {
       this.#alerts = byKey(alerts);
       this.#unshared = new Set(unshared);
     } catch {
-      // Without the file, the worst outcome is that an open problem is sent again.
+      // Ignore a missing or unreadable file. At worst, the alert for an open problem is sent again.
     }
   }
 
@@ -62,7 +62,10 @@ export class NotificationLog {
     await this.change(() => new Map());
   }
 
-  /** Applies what `decide` returns for the newest alerts. Returns false, and changes nothing, when another sender was faster. */
+  /**
+   * Calls `decide` with the newest alerts, and applies the changes that it returns. Returns false, and changes nothing, if another sender
+   * has written in the meantime.
+   */
   async change(decide: (alerts: ReadonlyMap<string, LoggedAlert>) => Changes): Promise<boolean> {
     const before = this.#text();
     let isReached = await this.#read();

@@ -36,9 +36,12 @@ import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 export interface Finding {
   cluster?: string | undefined;
   problem: HealthProblem;
-  /** Joins this problem with the same one of other clusters in notifications. It is absent if there is only one cluster. */
+  /**
+   * The group in which notifications combine this problem with the same problem of other clusters. It is absent if there is only one
+   * cluster.
+   */
   group?: ProblemGroup | undefined;
-  /** The services cannot decrypt the backups, so the advice names the key. */
+  /** True if the services cannot decrypt the backups. The advice then asks the user to supply the private key. */
   lacksKey?: boolean | undefined;
   /** Whether a standby found the problem. A standby may be able to reach fewer members than other daemons. */
   isOfStandby?: boolean;
@@ -71,7 +74,7 @@ export interface ObserveOptions {
   isAlone?: boolean;
   /** Checks the cached state of repositories against the stores first. If they do not answer in time, `isCurrent` is false. */
   confirm?: true | undefined;
-  /** Adds what only this process knows of a cluster. */
+  /** Returns the details about a cluster that only this process knows. */
   factsOf?: (report: ClusterReport) => Promise<ClusterFacts>;
 }
 
@@ -105,15 +108,15 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
     if (running?.['restorer'] !== false) return noDaemonObservation(error);
     return partialObservation(judgeServices(running).map((problem) => ({ problem })));
   }
-  // A restorer's reply lists the running services only if it has cached them for a recent request.
+  // Look up the running services if the restorer's reply does not list them. It lists them only if it has cached them for a recent request.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
   const judged = judgeClusters(await Promise.all(reports.map(factsOf)), isAlone ? undefined : services, nowMs);
   return withNodes({ ...withApply(judged, lastApply), isCurrent: judged.isCurrent && isConfirmed }, nodes);
 }
 
 /**
- * Adds the problems of the last `apply`. A reply from a restorer of version 0.7, or from a restorer that has not searched the stores yet,
- * resolves none of their alerts.
+ * Adds the problems of the last `etcd-ops apply`. Their alerts are not resolved by a reply from a restorer of version 0.7, or from a
+ * restorer that has not searched the stores yet.
  */
 function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']): Observation {
   const isKnown: Record<string, boolean> = {
@@ -127,7 +130,10 @@ function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']
   };
 }
 
-/** Adds the problems of NATS nodes. A restorer that has just started measures their duration from zero, which must not resolve an alert. */
+/**
+ * Adds the problems of NATS nodes. A restorer that has just started measures the duration of such a problem from zero, and that must not
+ * resolve the alert.
+ */
 export function withNodes(observation: Observation, nodes: FleetAnswer['degradedNodes']): Observation {
   const problems = judgeNodes(nodes, { isAlert: true });
   return {
@@ -173,7 +179,7 @@ export function judgeClusters(
     }
     known.set(cluster, knownSources(facts, problems, nowMs));
   }
-  // A rejected heartbeat must not stop the heartbeats, because only a further call can show that they work again.
+  // Keep sending heartbeats if the heartbeat itself is the only failing channel. Only a further heartbeat can show that it works again.
   const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
   const allowsCall = (own: Invariants): boolean =>
     isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);
@@ -199,7 +205,7 @@ function sharedCauseCheck(clusters: readonly ClusterFacts[]): (finding: Finding)
   };
 }
 
-/** Says which sources of problems could be read for a cluster. */
+/** Which of the three sources of problems (members, tasks and repository) could be read for a cluster. */
 type KnownSources = Record<'members' | 'tasks' | 'repository', boolean>;
 
 function knownSources(
@@ -210,7 +216,7 @@ function knownSources(
   const has = (...ids: HealthProblem['id'][]): boolean => problems.some(({ id }) => ids.includes(id));
   const isCaptured = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
-  // An outage hides the other problems of the members, and the failures that it causes.
+  // An outage of etcd hides other problems of the members, and the task failures that it causes. Both are then treated as unknown.
   const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split', 'majority-elsewhere');
   return {
     members: !hasOutage && (etcd !== undefined || !isCaptured),
@@ -226,7 +232,8 @@ function visibilityCheck(
   return ({ cluster, id }) => {
     if (cluster === undefined) return id === 'no-daemon' || areServicesKnown;
     const sources = known.get(cluster);
-    // The alerts of a removed cluster are resolved. But if NATS has no cluster at all, it has more likely lost its data.
+    // Resolve the alerts of a cluster that was removed. If NATS has no cluster at all, keep the alerts, because NATS has more likely lost
+    // its data.
     if (sources === undefined) return known.size > 0;
     if (id in ETCD_PROBLEMS) return sources.members;
     return id in SERVICE_PROBLEMS ? sources.tasks : sources.members && sources.repository;

@@ -36,7 +36,7 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
   };
 }
 
-/** Builds the notification for a group of firing alerts. `active` belongs to the first alert, which supplies the text. */
+/** Builds the notification for a group of firing alerts. The text comes from `active`, which is the state of the first alert. */
 export function firingEvent(
   alerts: readonly LoggedAlert[],
   active: ActiveAlert,

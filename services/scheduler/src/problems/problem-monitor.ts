@@ -36,13 +36,17 @@ import { partialObservation, type Finding, type Observation } from './observatio
 
 /** The pause between two observations grows with the fleet, because each one reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
-/** A process that only serves the metric observes less often, because the Prometheus alert on that metric waits for minutes anyway. */
+/**
+ * The longer pause between observations in a process that only serves the metrics. The Prometheus alert on those metrics waits for minutes
+ * anyway.
+ */
 const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
-/** A scrape gets the last observation if the next one takes longer. */
+/** How long a metrics scrape waits for a new observation. After this time, the scrape gets the previous observation. */
 const SCRAPE_WAIT_MS = 2_000;
 /**
- * How long a task that failed before a restart gets for another attempt before its alert becomes pending. A restart often follows a fix.
+ * After a restart, how long a task that failed earlier has for another attempt before its alert becomes pending. The wait is there because
+ * users often restart after fixing the cause.
  */
 const RETRY_WAIT_MS = 900_000;
 
@@ -51,9 +55,12 @@ export type StandbyReading = Pick<Observation, 'invariants' | 'lastStored'>;
 
 export interface MonitorOptions {
   settings: Notifications | undefined;
-  /** With `confirm`, the stores are listed first. */
+  /** Observes the health of all clusters. With `confirm`, the stores are listed first. */
   observe: (confirm?: true) => Promise<Observation>;
-  /** Returns a value that changes each time this process becomes the active sender, and undefined while another one is. */
+  /**
+   * Returns a value that changes each time this process becomes the active sender. Returns undefined while another process is the active
+   * sender.
+   */
   term: () => unknown;
   notificationLog: NotificationLog;
   /** Supplies the connection flags for the commands that notifications suggest. */
@@ -64,8 +71,8 @@ export interface MonitorOptions {
 
 export class ProblemMonitor {
   /**
-   * The sender, or undefined if no receiver is configured. Events from the task history also use it, so that one minimum interval applies
-   * to all calls.
+   * The sender, or undefined if no receiver is configured. Events from the task history use the same sender, so that one minimum interval
+   * applies to all notifications.
    */
   readonly sender: Sender | undefined;
   readonly wording: Wording;
@@ -88,8 +95,8 @@ export class ProblemMonitor {
     if (settings === undefined || !hasReceiver(settings)) return;
     this.sender = new Sender({ settings, clock, logger });
     if (!this.sendsProblems && !eventsWanted(settings).includes('failure')) return;
-    // Alerts are sent as `failure` unless `on` lists `problem`, because an older receiver may reject a `what` that its schema does not
-    // have.
+    // Send alerts with the event type `failure`, unless the setting `on` lists `problem`. An older receiver may reject an event type that
+    // its schema does not have.
     const what = settings.on?.includes('problem') === true ? 'problem' : 'failure';
     const onError = (error: unknown): void => this.#noteFailure(error);
     this.#announcer = new Announcer({
@@ -136,7 +143,7 @@ export class ProblemMonitor {
       if (readAsStandby !== undefined) forgetLastStored(gauges);
       for (const [cluster, last] of lastStored ?? []) noteLastStored(gauges, cluster, last);
       invariant.reset();
-      // A standby's last read of the repository may be minutes old, so a newer problem takes precedence over it.
+      // A standby may have read the repository minutes ago, so a problem that was observed since takes precedence over that read.
       const isQuiet = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
@@ -157,7 +164,8 @@ export class ProblemMonitor {
   /** Returns whether the event of a failed task is suppressed because an alert covers it. Nothing is suppressed if `on` lists `failure`. */
   covers(finding: Finding): boolean {
     if (this.#options.settings?.on !== undefined || this.#cannotObserve || this.#announcer === undefined) return false;
-    // A failure with a shared cause persists until the task succeeds, so it is sent later with its alert group.
+    // Also suppress a failure whose cause other clusters share. It persists until the task succeeds, so it is sent later with its alert
+    // group.
     return this.#announcer.covers(finding) || this.#latest.isShared?.(finding) === true;
   }
 
@@ -165,7 +173,7 @@ export class ProblemMonitor {
     if (this.sendsProblems) this.#announcer?.noteEvent(finding, channels);
   }
 
-  /** Never rejects, because a fault here must not stop the backups. */
+  /** Observes and sends until the signal is aborted. It never rejects, because a failure of the monitoring must not stop the backups. */
   async run(signal: AbortSignal): Promise<void> {
     const { settings, notificationLog, term, clock, logger } = this.#options;
     const announcer = this.#announcer;
@@ -198,7 +206,10 @@ export class ProblemMonitor {
     await this.#announcer?.flush();
   }
 
-  /** True if the heartbeat is due, and only the check of the stores is missing. That costs requests, so it comes last. */
+  /**
+   * True if a heartbeat is due, and all its conditions are met except the check of the stores. That check comes last, because it costs
+   * requests to the stores.
+   */
   get #awaitsConfirmation(): boolean {
     return this.#latest.isCurrent && this.#heartbeat?.isDue === true;
   }

@@ -7,14 +7,17 @@ import type { Notifications } from '../notify/notification-settings.ts';
 import type { ProblemMonitor } from './problem-monitor.ts';
 
 const STEP_MS = 2_000;
-/** The files of the receivers are checked in every fifth step, so that a mistake shows before the first alert is lost. */
+/**
+ * The files in the notification settings are checked in every fifth iteration, so that a mistake is reported before the first alert is
+ * lost.
+ */
 const CHECK_STEPS = 5;
 /** A temporary failure is reported only after this time, because the receiver may be restarting. */
 const TRANSIENT_MS = 90_000;
 
 /**
- * Records in NATS which notification channels are failing, so that status reports can show it. It writes only after a change, or after a
- * reconnect, when NATS may have lost the entry.
+ * Records in NATS which notification channels are failing, so that status reports can show them. It writes after each change, and also
+ * after a reconnect, because NATS may have lost the entry.
  */
 export async function publishDelivery(
   {
@@ -26,8 +29,8 @@ export async function publishDelivery(
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
-  // Only a successful call clears a failure, and sending the alert about the failing channel is such a call. If alerts are disabled, a
-  // temporary failure would remain until the next event, so it is not published.
+  // If alerts are disabled, do not record temporary failures. Only a successful delivery clears a failure, and normally the alert about the
+  // failing channel is such a delivery. Without alerts, the failure would remain until the next event.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
   let unusable: ProblemMonitor['heartbeatRefusals'] = [];

@@ -9,14 +9,17 @@ import {
 } from '@etcd-ops/core';
 import type { SharedLog } from './notification-log.ts';
 
-/** A store that hangs delays a message by no more than this. */
+/** The timeout for the store. A store that hangs delays a notification by no more than this. */
 const TIMEOUT_MS = 5_000;
 const BYTES_MAX = 1024 * 1024;
-/** How many older records are kept, so that a sender that has just read one of them still finds that the next number is in use. */
+/**
+ * How many older records are kept. A sender that has just read an older record must find that the next record number is already in use, so
+ * that its write fails.
+ */
 const RECORDS_KEPT = 4;
 
 /**
- * Stores the notification log in the repository, which is all that daemons with private NATS servers share. Each write is a conditional put
+ * Stores the notification log in the repository. Daemons with private NATS servers share no other storage. Each write is a conditional put
  * of the next numbered object, so only one of two concurrent writers succeeds.
  */
 export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLog {

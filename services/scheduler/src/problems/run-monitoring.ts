@@ -12,15 +12,15 @@ import { SenderLease } from './sender-lease.ts';
 
 /** Options from a daemon, which runs all services and a private NATS in one process. */
 export interface Monitoring {
-  /** A monitor that outlives the scheduler and its private NATS. The daemon runs it. */
+  /** A monitor that the daemon runs. It keeps running while the scheduler and the private NATS are restarted. */
   monitor?: ProblemMonitor | undefined;
   /** Supplies the connection flags for the commands that notifications suggest. */
   reach?: CommandContext | undefined;
 }
 
 /**
- * Sends notifications about task results and health problems, and serves the problem metrics, until the signal is aborted. Without a
- * monitor from a daemon, it runs its own, and a lease in NATS elects the one scheduler that sends.
+ * Sends notifications about task results and health problems, and serves the problem metrics, until the signal is aborted. If no daemon
+ * provides a monitor, this function runs one itself, and a lease in NATS elects the one scheduler that sends.
  */
 export async function runMonitoring(
   {

@@ -4,7 +4,10 @@ import { repeatEvery } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
 const RENEW_MS = 3_000;
-/** A lease expires after this many reads without a renewal. No clock is used, so neither clock skew nor a NATS outage expires it. */
+/**
+ * The lease expires after this many reads that show no renewal. No clock is used, so neither clock skew nor a NATS outage makes the lease
+ * expire.
+ */
 const MISSED_RENEWALS_MAX = 4;
 
 /**
@@ -20,13 +23,16 @@ export class SenderLease {
   #terms = 0;
   #isHeld = false;
 
-  /** @param standsBack Whether this scheduler is missing a notification file that another scheduler has. */
+  /**
+   * @param standsBack Returns true if this scheduler should leave the lease to another scheduler, because that one has a file of the
+   * notification settings that this one is missing.
+   */
   constructor(bus: Bus, standsBack = (): boolean => false) {
     this.#standsBack = standsBack;
     this.#bus = bus;
   }
 
-  /** Returns a number that changes each time this scheduler takes the lease, or undefined while it does not hold it. */
+  /** Returns a number that changes each time this scheduler takes the lease, or undefined while this scheduler does not hold the lease. */
   get term(): number | undefined {
     return this.#isHeld ? this.#terms : undefined;
   }
@@ -39,15 +45,16 @@ export class SenderLease {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
-      // After an error, the holder keeps sending, and so does a scheduler that has never read the lease. The NATS permissions of version
-      // 0.4 do not allow a lease. All schedulers then send, and their shared consumer delivers each event to only one of them.
+      // After an error, the holder of the lease keeps sending, and so does a scheduler that has never read the lease. With the NATS
+      // permissions of version 0.4, no lease is possible. All schedulers then send, and their shared consumer delivers each event to only
+      // one of them.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#terms++;
     this.#isHeld = isHeld;
   }
 
-  /** Lets another scheduler take over at once. */
+  /** Releases the lease, so that another scheduler can take over at once. */
   async release(): Promise<void> {
     if (!this.#isHeld || this.#revision === undefined || !this.#bus.connected) return;
     this.#isHeld = false;

@@ -4,7 +4,7 @@ import { describeLocation, type ObjectLocation } from '@etcd-ops/kubernetes/obje
 
 /** A deletion alarm, together with the state that is needed to extend or resolve it when later deltas are reviewed. */
 export type TrackedAlarm = DeletionWatch['alarms'][number];
-/** The etcd key of a PersistentVolumeClaim, and the name of the PersistentVolume that it was bound to. */
+/** A disk, described by the etcd key of a PersistentVolumeClaim and the name of the PersistentVolume that it was bound to. */
 export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 
 /**
@@ -36,8 +36,8 @@ export interface Accident
   isConsequence?: boolean;
 
   /**
-   * The API server's scope and the latest time of the deletion, which are used to group later deletions with it. It is absent if the time
-   * is imprecise.
+   * The scope of the API server in which the deletion happened, and the latest time of the deletion. Both are used to group later deletions
+   * with this one. The field is absent if the time is imprecise.
    */
   span?: { scope: string; endMs: number };
 }
@@ -54,7 +54,7 @@ export interface VitalLoss {
   hasOwner: boolean;
   /** False if the object's value could not be read, as with encryption at rest. */
   isReadable: boolean;
-  /** The key of the PersistentVolumeClaim. It is set for a claim, and for a volume that could be read. */
+  /** The key of the PersistentVolumeClaim. It is set if the object is a claim, or a PersistentVolume whose value could be read. */
   claim?: string;
   /** True if the object was created recently or has a generated name, which suggests that a CI pipeline created it. */
   isYoung?: boolean;

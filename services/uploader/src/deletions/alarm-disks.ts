@@ -6,7 +6,10 @@ import { isLiveObject, readObjects } from './read-objects.ts';
 
 /** Maximum number of disks in a deletion alarm, which must fit into a NATS message. A disk is a claim and its PersistentVolume. */
 export const DISKS_MAX = 100;
-/** The placeholder for the volume of an encrypted claim. The volume's state stays unknown, so only an undelete resolves the alarm. */
+/**
+ * The placeholder for the volume name of an encrypted PersistentVolumeClaim. The volume's state cannot be checked, so only an undelete
+ * resolves the alarm.
+ */
 export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
@@ -18,7 +21,9 @@ export interface DiskState {
    * claim no longer refers to it. It is undefined if Kubernetes is about to erase it.
    */
   now: 'safe' | 'lost' | 'replaced' | undefined;
-  /** The reclaim policy that would erase the volume. It stays set even if the policy was later changed to keep the volume. */
+  /**
+   * The reclaim policy under which Kubernetes would erase the volume. It stays set even if the policy was later changed to keep the volume.
+   */
   policy: string | undefined;
 }
 

@@ -6,8 +6,8 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
 
 /**
- * Reads from the running cluster the information that delete events do not contain. Each method returns undefined if it fails. Keys are
- * latin1 text.
+ * Reads information that delete events do not contain from the running cluster. Each method returns undefined if it fails. Keys are latin1
+ * text.
  */
 export interface ClusterReads {
   /** Reads each key at its revision, where 0 means the newest. */
@@ -20,7 +20,8 @@ export interface ClusterReads {
 }
 
 /**
- * Total timeout for all requests about one delta. The delta is already uploaded, but its position is recorded only after these requests.
+ * The total timeout for all etcd requests about one delta. The delta is already uploaded at that point, but the upload position is recorded
+ * only after these requests.
  */
 const TIMEOUT_MS = 10_000;
 const FIRST_KEYS = 8;

@@ -13,9 +13,12 @@ import { standardObjectsOf } from './standard-objects.ts';
  * A namespace is polled for this long after the write that may have started its deletion. Kubernetes begins to empty it after five seconds.
  */
 const POLL_UNTIL_MS = 7_000;
-/** A suspected write that is older than this is not checked in etcd, because the delta already contains the controller's reaction. */
+/**
+ * The maximum age of a suspected write that is checked in etcd. For an older write, the delta already shows how the Kubernetes controller
+ * reacted.
+ */
 const SUSPECT_AGE_MS_MAX = 10_000;
-/** The API server deletes or marks the first resources of a deleted CRD within this time. */
+/** The time within which the API server deletes the first custom resources of a deleted CRD, or sets their deletionTimestamp. */
 const CRD_CHECK_MS = 2_000;
 const POLL_MS = 150;
 const SUSPECTS_MAX = 16;
@@ -48,7 +51,7 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
     due.map((one) => (one.sizesOf === 'answer' ? isCrdBeingDeleted(one, context) : pollNamespace(one, context))),
   );
   const confirmed = due.filter((_, index) => verdicts[index]);
-  // A CRD is checked only for a short time. After that, ordinary writes to all its resources could be mistaken for their deletion.
+  // Check a CRD only for a short time. Later, ordinary writes to all its custom resources could be mistaken for their deletion.
   const withoutSizeHint = (suspect: Suspect): Suspect => {
     const { sizesOf: _, ...rest } = suspect;
     return rest;
@@ -70,8 +73,8 @@ async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: Confir
 }
 
 /**
- * Polls a namespace for signs of deletion: it is gone, its size has grown by the termination conditions, or one of its default objects is
- * missing.
+ * Polls a namespace for signs that it is being deleted. The signs are that the namespace is gone, that its value has grown by the size of
+ * the termination conditions, or that one of its default objects is missing.
  */
 async function pollNamespace(
   { key, revision, atMs, bytes }: Suspect,

@@ -59,7 +59,10 @@ export interface ReviewOptions {
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
-  /** True if the rows come from a full snapshot. Earlier rows may still be waiting in the stream, so only the alarms are saved. */
+  /**
+   * True if the rows were extracted from a full snapshot. Only the alarms are then saved, and not the rest of the detection state, because
+   * earlier rows may still be waiting in the event stream.
+   */
   isCatchUp?: boolean;
   signal: AbortSignal;
 }
@@ -173,7 +176,7 @@ export class DeletionReview {
     });
   }
 
-  /** Uploads a summary of deletions. A failure must not prevent the alarm. Without the summary, readers scan the deltas instead. */
+  /** Uploads a summary of deletions. A failed upload must not prevent the alarm. Commands that find no summary scan the deltas instead. */
   async #store(summary: ChangeSummary, timeline: number): Promise<void> {
     const { spec, store, packing, context, signal } = this.#options;
     try {

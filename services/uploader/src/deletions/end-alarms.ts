@@ -17,15 +17,15 @@ import { AWAITED_MAX } from './join-accidents.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
 /**
- * The kinds of objects that an alarm waits for if encryption hides their owners. These kinds seldom have an owner, so undelete restores
- * them.
+ * The kinds of objects that must exist again before an alarm is resolved, if encryption hides the objects' owners. Objects of these kinds
+ * seldom have an owner, so an undelete restores them.
  */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
 /**
  * Adds the objects that were deleted together with a namespace or CRD to the alarm's `awaited` list. The list contains hashes of the keys
- * that must exist again before the alarm is resolved (`backAt`). Recreating the namespace is not enough, because GitOps tools restore only
- * the objects that are in Git.
+ * that must exist again before the alarm is resolved (`backAt`). A recreated namespace alone does not resolve the alarm, because a GitOps
+ * tool that recreates it restores only the objects that are in Git.
  */
 export async function awaitContent(
   alarms: readonly TrackedAlarm[],
@@ -73,7 +73,10 @@ function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKe
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
 
-/** Returns whether an alarm should wait for this object. Objects that controllers create and delete automatically are excluded. */
+/**
+ * Returns whether this object must exist again before its alarm is resolved. Objects that controllers create and delete automatically are
+ * excluded.
+ */
 function isLasting(location: ObjectLocation): boolean {
   return (
     !isRoutineObject(location, true) &&
@@ -89,7 +92,7 @@ export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
 ): DeletionWatch['alarms'] {
-  // Check all alarms at once first, because an alarm is kept for a day, and very few deltas recreate any of its keys.
+  // First check the keys of all alarms in one pass. An alarm is kept for a day, and very few deltas in that time recreate any of its keys.
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
   const created = createdAmong(allAwaited, changes, 0);
   if (created.size === 0) return alarms;
@@ -101,7 +104,7 @@ export function noteUndeleted(
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline > timeline) return one;
-    // After a restore, the revisions may be lower than those of the deletion.
+    // Ignore the revision of the deletion on another timeline, because revisions may be lower after a restore.
     const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
     const isBack = (hash: string): boolean =>
       created.has(hash) && createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;
@@ -122,8 +125,8 @@ export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => bo
 }
 
 /**
- * Checks the disks and nodes of an open alarm in the cluster. A recreated claim may have a different volume, and a recreated node may be
- * missing labels.
+ * Checks in the cluster whether the disks and nodes of an open alarm have been recovered. It is not enough that their keys exist again,
+ * because a recreated claim may have a different volume, and a recreated node may be missing labels.
  */
 export async function checkDisksAndNodes(
   tracked: TrackedAlarm,

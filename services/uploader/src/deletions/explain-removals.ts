@@ -11,7 +11,10 @@ import {
 import { locateObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads } from './cluster-reads.ts';
 
-/** Maximum number of deleted keys to read from etcd for one delta. The other keys in a folder are assumed to resemble the sampled keys. */
+/**
+ * The maximum number of deleted keys whose previous values are read from etcd for one delta. The other keys under the same prefix are
+ * assumed to resemble the sampled keys.
+ */
 const KEYS_ASKED_MAX = 256;
 const KEYS_A_REQUEST = 32;
 const LEASES_ASKED_MAX = 16;
@@ -39,8 +42,9 @@ interface Unexplained {
 }
 
 /**
- * Reads a sample of the deleted keys from etcd, each at the revision before its deletion. A delete event has only the key, so an expired
- * lease or a controller's clean-up would look like a user's mistake. In `events`, a deletion is an event without `write`.
+ * Reads a sample of the deleted keys from etcd, each at the revision before its deletion. A delete event has only the key. Without the
+ * previous value, an expired lease or a controller's clean-up would look like a user's mistake. In `events`, a deletion is an event without
+ * `write`.
  */
 export async function explainRemovals(events: readonly KeyEvent[], context: ExplainContext): Promise<Explanation> {
   const all = findUnexplained(events, context);
@@ -82,8 +86,7 @@ function findUnexplained(events: readonly KeyEvent[], { registries, terminating 
       if (last?.location === undefined && last?.events[0]!.revision === revision) last.events.push(event);
       else found.push({ folder: folderOf(key), events: [event] });
     } else if (isContainer(location)) {
-      // This is a namespace or a CRD. Its earlier value is needed, because only the first write with a deletionTimestamp begins its
-      // deletion.
+      // This is a namespace or a CRD. Read its earlier value, because only the first write with a deletionTimestamp begins its deletion.
       if (!isKnown) found.push({ folder: key, events: [event], location });
       if (write === undefined) terminatingKeys.delete(key);
       else if (write.lifecycle !== undefined) terminatingKeys.add(key);
@@ -96,7 +99,7 @@ function findUnexplained(events: readonly KeyEvent[], { registries, terminating 
   return found;
 }
 
-/** Returns the first two folders of a plain key. */
+/** Returns the first two path segments of a key that is not a Kubernetes object. */
 function folderOf(key: string): string {
   const first = key.indexOf('/', 1);
   const end = first === -1 ? key.indexOf('/') : Math.max(first, key.indexOf('/', first + 1));
@@ -124,7 +127,8 @@ async function readWrites(
   { cluster, registries }: ExplainContext,
 ): Promise<Map<KeyEvent, KeyEvent>> {
   const writes = new Map<KeyEvent, KeyEvent>();
-  // One compacted revision fails the whole request. Sorting groups the oldest revisions together, so that few requests fail.
+  // Sort by revision, so that the oldest revisions share a request. One compacted revision fails the whole request, and this way few
+  // requests fail.
   const newestFirst = events.toSorted((left, right) => right.revision - left.revision);
   for (let from = 0; from < newestFirst.length; from += KEYS_A_REQUEST) {
     const batch = newestFirst.slice(from, from + KEYS_A_REQUEST);
@@ -141,7 +145,8 @@ async function readWrites(
 }
 
 /**
- * Returns the lease that the first and last deleted key of a revision shared, 0n if they shared none, or undefined if they were not read.
+ * Returns the lease that the first and the last deleted key of a revision shared. Returns 0n if they shared no lease, and undefined if they
+ * were not read.
  */
 function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent>): bigint | undefined {
   const [first, last] = [writes.get(events[0]!)?.write, writes.get(events.at(-1)!)?.write];

@@ -35,8 +35,8 @@ export interface AccidentContext {
   /** When the last revision of the delta was seen. */
   observedMs: number;
   /**
-   * Objects that were created after this revision count as recently created. A revision is used because encryption hides the
-   * creationTimestamp.
+   * Objects that were created after this revision are treated as recently created. A revision is used instead of a time, because encryption
+   * hides the creationTimestamp.
    */
   youngAfter: number;
   /** The key prefixes of the kinds whose sampled objects all had an owner. */
@@ -48,17 +48,26 @@ export interface AccidentContext {
 }
 
 type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
-/** A deletion that may continue in the next delta. Each `area`, which is a namespace or a top-level folder, has at most one. */
+/** A deletion that may continue in the next delta. There is at most one for each `area`, which is a namespace or a top-level key prefix. */
 type OpenDeletion = CarriedState['open'][number];
-/** Counts the keys that were deleted below one prefix, both by the `newest` deletion and by `all` recent deletions together. */
+/**
+ * Counts the keys that were deleted under one prefix. `newest` counts those of the newest deletion, and `all` those of all recent
+ * deletions.
+ */
 type Tally = CarriedState['tallies'][number];
 /** A running count of deleted keys. When it reaches `checkAt`, etcd is queried to find out what share of the prefix was deleted. */
 type Loss = Tally['all'];
 
 /**
  * Selects the deletions in a delta that should raise an alarm (accidents), and returns the state to carry to the next delta. An alarm is
- * raised for a namespace or CRD (called a container here), a Helm release, a large share of the keys below a prefix, a vital object such as
- * a volume in use, and a whole application. A *removal* is one deleted key, and a *deletion* is all removals that one action caused.
+ * raised for the deletion of any of these:
+ * - a namespace or CRD, which the code calls a container;
+ * - a Helm release;
+ * - a large share of the keys under a prefix;
+ * - a vital object, such as a volume in use;
+ * - a whole application.
+ *
+ * A *removal* is one deleted key, and a *deletion* is all removals that one action caused.
  * @param deletions The deletions, newest first.
  */
 export async function findAccidents(
@@ -111,7 +120,7 @@ class AccidentFinder {
     );
     const { cluster, observedMs, youngAfter } = this.#context;
     const ignored = this.#ignored;
-    // The pods that used a claim may have been deleted in the part of this deletion that is in an earlier delta.
+    // Look up the part of this deletion that is in an earlier delta, because the pods that used a claim may have been deleted there.
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
@@ -148,7 +157,8 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      // Claims and volumes are tracked by their disks instead, because cancelling their deletion creates no key.
+      // Do not wait for the keys of claims and volumes to be recreated, because cancelling their deletion creates no key. The alarm tracks
+      // their disks instead.
       awaitedKeys: vital.flatMap(({ key, claim }) => (claim === undefined ? key : [])),
       isConsequence: vital.every(({ hasOwner }) => hasOwner),
     };
@@ -185,7 +195,8 @@ class AccidentFinder {
     lost: readonly SummaryRemoval[],
   ): Accident {
     const [namespace, name] = record.removal.object!.release!.split('/') as [string, string];
-    // With --keep-history, Helm keeps the release record. The objects of uninstall hooks are never recreated.
+    // Choose an object whose return shows that the release is back. The release record is unsuitable, because Helm keeps it with
+    // --keep-history. So are the objects of uninstall hooks, which are never recreated.
     const part = lost.find(
       ({ removal: { object } }) => object?.release === `${namespace}/${name}` && object.fitsAnyRelease === false,
     );
@@ -266,7 +277,8 @@ class AccidentFinder {
     loss: Loss,
     { lastRevision, isOneTransaction }: { lastRevision: number; isOneTransaction: boolean },
   ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
-    // Frequent small deletions must not use up the request budget that a single large deletion needs.
+    // Allow more requests for a deletion in a single transaction. Frequent small deletions must not use up the requests that one large
+    // deletion needs.
     if (++this.#counted > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
     const { cluster, settings } = this.#context;
     const [before, after] = await Promise.all([
@@ -286,7 +298,7 @@ class AccidentFinder {
   }
 
   /**
-   * Returns whether a removal counts as a loss. An object that has an owner does not count, because the owner's deletion is counted
+   * Returns whether a deleted key is counted as lost. An object that has an owner is not counted, because the owner's deletion is counted
    * instead.
    */
   #isLoss({ removal: { object } }: SummaryRemoval): boolean {
@@ -298,8 +310,8 @@ class AccidentFinder {
 }
 
 /**
- * Returns the losses to measure. Those of the newest deletion come first, and then larger before smaller. Of nested prefixes with equal
- * losses, only the innermost is returned.
+ * Returns the prefixes whose losses must be measured in etcd. The losses of the newest deletion come first, and then larger losses before
+ * smaller ones. If nested prefixes have equal losses, only the innermost prefix is returned.
  */
 function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
   const due = (losses: { prefix: string; loss: Loss }[]) =>
@@ -334,7 +346,7 @@ function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]
 
 /**
  * Returns the prefixes of a deleted key. For a Kubernetes object, they are the prefixes of its registry, kind and namespace. For any other
- * key, they are its folders, or its first word.
+ * key, they are its parent paths, or else its first word.
  */
 function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
   if (object !== undefined) {

@@ -25,8 +25,8 @@ interface Search {
 }
 
 /**
- * Returns the objects whose deletion removes an application: GitOps resources, workloads that were deleted with a Service, and
- * the last workloads of a namespace. Objects that exist again, as after `kubectl replace --force`, do not count.
+ * Returns the objects whose deletion removes a whole application. These are GitOps resources, workloads that were deleted together with a
+ * Service, and the last workloads of a namespace. Objects that already exist again, as after `kubectl replace --force`, are left out.
  */
 export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const candidates = objects

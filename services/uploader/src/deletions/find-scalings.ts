@@ -26,8 +26,8 @@ interface Search {
 
 /**
  * Finds scale-downs of StatefulSets that are about to erase disks, and returns an alarm candidate for each. With `whenScaled: Delete`, the
- * controller makes a stopping pod the owner of its PersistentVolumeClaims. Such a claim is condemned: it is deleted with the pod. The
- * suggested command rolls the StatefulSet back to before the scale-down.
+ * StatefulSet controller makes a stopping pod the owner of the pod's PersistentVolumeClaims. Such a claim is called condemned, because it
+ * is deleted with the pod. The command that the alarm suggests rolls the StatefulSet back to before the scale-down.
  */
 export async function findScalings(
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },

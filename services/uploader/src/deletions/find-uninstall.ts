@@ -2,14 +2,14 @@ import type { SummaryRemoval } from '@etcd-ops/undo/deletions';
 import { releaseRecordOf } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads } from './cluster-reads.ts';
 
-/** Maximum number of encrypted records to check, because each check is a request to the cluster. */
+/** The maximum number of encrypted Helm release records to check, because each check is a request to the cluster. */
 const COUNTED_MAX = 2;
 
 /**
  * Detects a `helm uninstall` that began after the revision `after`, and returns the removal of its release record
- * (`sh.helm.release.v1.<name>.v<n>`). An upgrade also deletes old records, but only an uninstall updates the record before deleting it, so
- * that the removal `began` at an earlier revision than it `ended`. Encryption at rest hides that update and the `uid`. In that case, an
- * uninstall is assumed if no record of the release remains.
+ * (`sh.helm.release.v1.<name>.v<n>`). An upgrade also deletes old records, but only an uninstall updates the record before deleting it. The
+ * removal of an uninstall therefore has a `began` revision that is lower than its `ended` revision. Encryption at rest hides that update
+ * and the `uid`. In that case, an uninstall is assumed if no record of the release remains.
  */
 export async function findUninstall(
   removals: readonly SummaryRemoval[],

@@ -18,9 +18,9 @@ import { findEncryptedClaims, findEncryptedVolumes } from './hidden-disks.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
-/** If a namespace has more pods than this, its claims are assumed to be in use. */
+/** If a namespace has more pods than this, all its PersistentVolumeClaims are assumed to be in use. */
 const CLAIM_USERS_MAX = 200;
-/** The kinds of owners whose claims are expected to be deleted with them: Pods, Jobs, Tekton runs, and Argo Workflows. */
+/** The kinds of owners whose PersistentVolumeClaims are expected to be deleted with them: Pods, Jobs, Tekton runs, and Argo Workflows. */
 const JOB_KINDS = /^(?:Pod|Job|Workflow|\w+Run)$/;
 const CLAIM_USER_RESOURCES = ['statefulsets', 'deployments', 'pods'];
 
@@ -50,8 +50,9 @@ export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[]
 }
 
 /**
- * Returns the deleted Kubernetes objects that deserve an alarm by themselves: claims and volumes in use, the workloads and Services of
- * kube-system, and the nodes if all were deleted. Each is read from etcd as it was before `began`, the first revision of its deletion.
+ * Returns the deleted Kubernetes objects that deserve an alarm by themselves. These are PersistentVolumeClaims and PersistentVolumes in
+ * use, the workloads and Services of kube-system, and the nodes if all were deleted. Each object is read from etcd as it was before
+ * `began`, the first revision of its deletion.
  */
 export async function findVitalLosses(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const ofKind = (kind: string) => objects.filter(({ location }) => location.kind === kind);
@@ -167,8 +168,8 @@ async function findBoundVolumes(
 }
 
 /**
- * Returns whether all nodes were deleted. It uses the node count from before the deletion, because finalizers and kubelets distort the
- * current count.
+ * Returns whether all nodes were deleted. It compares with the number of nodes before the deletion. The current number would be misleading,
+ * because finalizers keep deleted nodes for a while, and kubelets register their nodes again.
  */
 async function checkAllNodesLost(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
   const [first] = nodes;

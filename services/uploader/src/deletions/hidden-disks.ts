@@ -4,8 +4,9 @@ import { patternOfName } from './ignored-names.ts';
 
 /**
  * Returns the deleted PersistentVolumeClaims that may have caused the loss of a disk, in a cluster with encryption at rest. Only keys and
- * revisions are readable there, so every claim counts, except the claim of an ephemeral volume. Such a claim is named `<pod>-<volume>`,
- * after a pod that existed when the claim was created. `began` is the revision at which a deletion began.
+ * revisions are readable in such a cluster, so every claim is returned, except the claim of an ephemeral volume. That kind of claim is
+ * recognised by its name, `<pod>-<volume>`, where the pod existed when the claim was created. `began` is the revision at which a deletion
+ * began.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const endangered: VitalLoss[] = [];
@@ -18,8 +19,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
       revision: claim?.createRevision ?? began - 1,
     }));
     if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
-    // The claim's age is encrypted, so a generated name is treated as recently created. A StatefulSet's ordinal is removed first, because
-    // it would look generated.
+    // Treat a claim with a generated name as recently created, because its creation time is encrypted. Remove a StatefulSet's ordinal from
+    // the name first, because the ordinal would look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
     endangered.push({ ...one, claim: key, isYoung });
   }

@@ -10,8 +10,8 @@ import {
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
- * A *mark* is the write that sets a deletionTimestamp. With encryption at rest, a mark can be detected only from its size and from the
- * writes that follow it.
+ * The maximum number of bytes by which a *mark*, the write that sets a deletionTimestamp, enlarges a namespace. With encryption at rest, a
+ * mark can be detected only from its size and from the writes that follow it.
  *
  * The mark makes a namespace 15 bytes longer, or one AES block longer. Five seconds later, the namespace controller deletes the contents,
  * and writes five conditions into the status. Source: k8s.io/kubernetes, pkg/controller/namespace (namespaceDeletionGracePeriod, and
@@ -21,12 +21,15 @@ const MARK_BYTES_MAX = 17;
 export const CONDITIONS_BYTES_MIN = 600;
 export const CONTROLLER_WAITS_MS = 4_000;
 /**
- * When a CRD gets a deletionTimestamp, the API server immediately adds a status condition, and then deletes the CRD's resources. Source:
- * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
+ * The time within which the API server reacts to a deletionTimestamp on a CRD. It immediately adds a status condition, and then deletes the
+ * CRD's resources. Source: k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
-/** How long a write is tracked as the possible start of a deletion. The namespace controller may have to empty other namespaces first. */
+/**
+ * How long a write is tracked as the possible start of a deletion. The time is long because the namespace controller may have to empty
+ * other namespaces first.
+ */
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 

@@ -9,7 +9,10 @@ export class IgnoredNames {
     this.#patterns = patterns.map((pattern) => Buffer.from(pattern).toString('latin1').split('*'));
   }
 
-  /** Matches the key itself, and also the name of a namespace or CRD, or the namespace of any other object. */
+  /**
+   * Returns whether a pattern matches the key. A pattern can also match the name of a namespace or CRD, or the namespace of any other
+   * object.
+   */
   has(key: string, location: ObjectLocation | undefined): boolean {
     const names = [key, isContainer(location) ? location?.name : location?.namespace];
     return this.#patterns.some((parts) => names.some((name) => name !== undefined && matches(name, parts)));

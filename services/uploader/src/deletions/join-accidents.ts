@@ -8,13 +8,16 @@ import {
 import { subjectOf, WEIGHT, weightOf, type Accident, type TrackedAlarm } from './accident.ts';
 import { joinDisks } from './alarm-disks.ts';
 
-/** Maximum number of keys that an alarm waits for, because all alarms of a cluster must fit into one NATS message. */
+/**
+ * The maximum number of keys that must exist again to resolve one alarm. The limit is needed because all alarms of a cluster must fit into
+ * one NATS message.
+ */
 export const AWAITED_MAX = 512;
 
 /**
  * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one undo command covers both. The deletion must be
- * under the same API server (`scope`), and must closely follow the alarm's `last` deletion. This check is stricter than `groupAccidents`,
- * which the undo command uses, because it sees only the deletions that raise alarms.
+ * under the same API server (`scope`), and must closely follow the alarm's `last` deletion. The undo command groups deletions with
+ * `groupAccidents`. This function is stricter, because it sees only the deletions that raise alarms.
  */
 export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
@@ -44,9 +47,9 @@ export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlar
 }
 
 /**
- * Returns the open alarm that an accident joins as part of a *series*, which is a sequence of deletions with one name pattern, as from a CI
- * pipeline. Light accidents are grouped from the second deletion on. Other accidents are grouped from the third, because two deletions may
- * be separate mistakes.
+ * Returns the open alarm that an accident joins as part of a *series*. A series is a sequence of deletions whose names match one pattern,
+ * as from a CI pipeline. Accidents with the severity `light` form a series from the second deletion on. Other accidents do so only from the
+ * third, because two deletions may be separate mistakes.
  */
 export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));
@@ -75,8 +78,8 @@ export function withRepetition(tracked: TrackedAlarm, accident: Accident): Track
 }
 
 /**
- * Extends each alarm to the time at which its last deletion finished. `kubectl delete` waits until then, so a script's next deletion starts
- * only afterwards.
+ * Extends each alarm to the time at which its last deletion finished. `kubectl delete` waits until a deletion has finished, so the next
+ * deletion of the same script starts only after that time.
  */
 export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly ListedDeletion[]): TrackedAlarm[] {
   return alarms.map((tracked) => {

@@ -17,7 +17,10 @@ import { lastPartOf, seriesOf, coversAccident, withPart, withRepetition } from '
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-/** This must be at least the largest `alarmsPerHourMax`, because that limit counts the remembered alarms. */
+/**
+ * The maximum number of remembered alarms. It must be at least the largest `alarmsPerHourMax`, because the hourly limit is enforced by
+ * counting the remembered alarms.
+ */
 const REMEMBERED_MAX = 50;
 /** Maximum total size of the remembered alarms, because a cluster's detection state must fit into a NATS message of 1 MiB. */
 const REMEMBERED_BYTES_MAX = 600_000;
@@ -82,8 +85,8 @@ export async function raiseAlarms(
 }
 
 /**
- * Returns the series that an accident continues. If the series' pin was released, its alarm is no longer shown, so only light accidents may
- * join it.
+ * Returns the series of similar deletions that an accident continues. If the series' pin was released, its alarm is no longer shown, so
+ * only accidents with the severity `light` may join it.
  */
 async function findVisibleSeries(
   alarms: readonly TrackedAlarm[],
@@ -102,7 +105,7 @@ function addToExisting(
   accident: Accident,
   { series, timeline, taskId }: { series: TrackedAlarm | undefined; timeline: number; taskId: string },
 ): boolean {
-  // A serious deletion must not join a light alarm that was already sent, because no notification would report it.
+  // A serious deletion must not join a low-severity alarm that was already sent, because no new notification would report the deletion.
   const hides = (one: TrackedAlarm): boolean =>
     weightOf(one.alarm) === WEIGHT.light &&
     weightOf(accident) > WEIGHT.light &&
@@ -117,8 +120,8 @@ function addToExisting(
 }
 
 /**
- * Returns how many more alarms may be raised in this hour (`room`), and the limit for pins. Alarms of lower severity do not count against
- * the limit, and heavy alarms have no hourly limit.
+ * Returns how many more alarms may be raised in this hour (`room`), and the limit for pins. Earlier alarms with a lower severity than the
+ * new one are not counted. Alarms with the severity `heavy` have no hourly limit.
  */
 function limitsFor(
   accident: Accident,
@@ -179,8 +182,8 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
 }
 
 /**
- * Pins the state before a deletion. Pins are not encrypted, so the pin must not contain any key name. Its id is derived from the deletion,
- * so a retried task writes the same pin.
+ * Pins the state before a deletion. Pins are not encrypted, so the pin must not contain any key name. The pin's id is derived from the
+ * deletion, so a retried task writes the same pin.
  */
 async function pinBefore(
   { id, revision, atMs }: Accident,

@@ -12,7 +12,10 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { TrackedAlarm } from './accident.ts';
 import { endedSince, withKeysBack } from './end-alarms.ts';
 
-/** Maximum number of write conflicts with delta tasks, which update the same document. After that, the next full snapshot tries again. */
+/**
+ * The maximum number of attempts to save the alarms. An attempt fails if a delta task has updated the same NATS document. After the last
+ * attempt, the next full snapshot tries again.
+ */
 const WRITES_MAX = 5;
 
 export interface RestoredFull {

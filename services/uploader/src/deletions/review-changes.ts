@@ -24,12 +24,16 @@ import { noteEnds } from './join-accidents.ts';
 import { YOUNG_MS } from './read-objects.ts';
 
 /**
- * Deltas without deletions share one summary, which is uploaded when it reaches one of these limits. Until then, readers scan the deltas.
+ * Consecutive deltas without deletions share one summary of deletions, which is uploaded when it reaches one of these limits. Until then,
+ * commands that list deletions scan those deltas.
  */
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
 const PENDING_CREATIONS_MAX = 512;
-/** The garbage collector of Kubernetes acts within seconds, and a Pod takes 30 s to stop. */
+/**
+ * The time within which a deletion's cascading deletions are expected. The garbage collector of Kubernetes acts within seconds, and a Pod
+ * takes 30 s to stop.
+ */
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
 const MILESTONE_GAP_MS = 5 * 60_000;
@@ -53,7 +57,9 @@ export interface ReviewedDelta {
 export interface Review {
   /** The detection state to carry to the next delta. */
   watch: DeletionWatch;
-  /** An index of the deletions, which saves readers from scanning the deltas. It must be uploaded before `watch` is saved. */
+  /**
+   * An index of the deletions, with which commands can list them without scanning the deltas. It must be uploaded before `watch` is saved.
+   */
   summary: ChangeSummary | undefined;
   /** The deletions that should raise an alarm. */
   accidents: Accident[];
@@ -146,7 +152,7 @@ export async function reviewChanges(
   return { watch, summary, accidents: accidents.concat(scalings), deletions };
 }
 
-/** Drops the deletions of Kubernetes Events, which are most of all deleted keys. They are kept only if their namespace is being deleted. */
+/** Drops the deletions of Kubernetes Events, which make up most deleted keys. They are kept only if their namespace is being deleted. */
 function withoutExpiredEvents(
   { terminating, suspects = [] }: DeletionWatch,
   events: readonly KeyEvent[],
@@ -174,8 +180,8 @@ function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEve
 interface Kept {
   events: KeyEvent[];
   /**
-   * True if only the running cluster showed that some removals were routine. A summary must then be uploaded, because the delta does not
-   * contain that information.
+   * True if some deleted keys were recognised as routine, such as lease expiries, only by reading the running cluster. A summary must then
+   * be uploaded, because the delta does not contain that information.
    */
   needsSummary: boolean;
 }
@@ -207,7 +213,8 @@ function summarize(
   { changes, bytes }: ReviewedDelta,
   { events: reviewed, needsSummary, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
-  // A summary of a sampled deletion would be incomplete, so it is not uploaded, and readers scan the deltas instead.
+  // Upload no summary if only a sample of a large deletion was kept, because the summary would be incomplete. Commands then scan the deltas
+  // instead.
   if (changes.omitted !== undefined) return {};
   const events = reviewed.concat(changes.queueTombstones ?? []);
   const first = earlier?.first ?? changes.first;

@@ -23,7 +23,7 @@ export async function updateAlarms(
     ignored: new IgnoredNames(settings.ignore),
   });
   const alarms: TrackedAlarm[] = [];
-  // Newest first, because all requests to etcd share one timeout, and the volumes of the newest alarm are the most urgent.
+  // Check the newest alarm first, because all requests to etcd share one timeout, and the volumes of the newest alarm are the most urgent.
   for (const one of noteUndeleted(awaiting, delta).toReversed()) {
     alarms.unshift(await checkDisksAndNodes(one, cluster, delta.observedMs));
   }

@@ -20,9 +20,9 @@ interface Lost {
 }
 
 /**
- * Rates the severity (weight) of a suspicious deletion in Kubernetes, and adds the disks and nodes that it affects. The weight is heavy if
- * disks, vital objects or workloads are deleted. In a recently created namespace with a generated name, the weight is light, unless disks
- * or vital objects are deleted. A `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
+ * Rates the severity (weight) of a suspicious deletion in Kubernetes, and adds the disks and nodes that it affects. The weight is `heavy`
+ * if disks, vital objects or workloads are deleted. In a recently created namespace with a generated name, the weight is `light`, unless
+ * disks or vital objects are deleted. A `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
  */
 export async function weighAccident(
   accident: Accident,
@@ -52,8 +52,8 @@ export async function weighAccident(
   const key = `${registry}/namespaces/${namespaceName}`;
   const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
   const namespace = objectOf(stored);
-  // The alarm for an encrypted claim usually stays open even after recovery. Grouping such alarms into a series would hide the next lost
-  // disk.
+  // Do not treat an encrypted namespace with disks as recent. The alarm for an encrypted claim usually stays open even after recovery, so
+  // grouping such alarms into a series would hide the next lost disk.
   const isRecent =
     namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
@@ -79,8 +79,8 @@ export async function weighAccident(
 }
 
 /**
- * Reads the contents of a terminating namespace from the cluster, because the delta with its deletionTimestamp does not contain their
- * removal yet.
+ * Reads the contents of a terminating namespace from the cluster. The delta in which the namespace gets its deletionTimestamp does not yet
+ * contain the deletion of those contents.
  */
 async function readContent(
   cluster: ClusterReads,
@@ -133,7 +133,8 @@ function patternOfApplications(applications: readonly VitalLoss[]): Pick<Acciden
 }
 
 /**
- * Returns the namespace of a recent Helm release with a generated name as its pattern, because --alarm-ignore cannot match release names.
+ * Returns the `--alarm-ignore` pattern for a recently installed Helm release with a generated name. The pattern is the release's namespace,
+ * because `--alarm-ignore` cannot match release names.
  */
 async function readReleasePattern(
   { release, awaitedKeys, revision, atMs }: Accident,

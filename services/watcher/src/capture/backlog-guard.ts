@@ -1,11 +1,15 @@
 import type { Revision } from '@etcd-ops/core';
 
-/** The first patch release of each etcd version that sends all delete events of the compact revision, even after a restart. */
+/**
+ * For each minor version of etcd, the first patch release whose watches deliver all delete events of the compact revision, even after a
+ * restart.
+ */
 const FIXED_PATCH: Record<string, number> = { '3.4': 36, '3.5': 18 };
 
 /**
  * Returns whether this etcd version can lose delete events when a watch reads past revisions. The bug occurs if a batch of past revisions
- * begins exactly at the compact revision. No revision appears to be missing, because the put events of that revision still arrive.
+ * begins exactly at the compact revision. The loss leaves no visible gap in the revisions, because the put events of that revision still
+ * arrive.
  */
 export function backlogNeedsGuard(version: string): boolean {
   const match = /^(?<line>\d+\.\d+)\.(?<patch>\d+)/.exec(version);
@@ -17,8 +21,8 @@ export function backlogNeedsGuard(version: string): boolean {
 }
 
 /**
- * Checks that a batch of past revisions, which began at the revision `first`, cannot have lost delete events. If the revision before
- * `first` is still readable, the compact revision was below `first` when etcd sent the batch.
+ * Checks that a batch of past revisions cannot have lost delete events. `first` is the first revision of the batch. If the revision before
+ * `first` is still readable, the compact revision was below `first` when etcd sent the batch, so the bug cannot have occurred.
  */
 export async function isBacklogWhole(
   member: { readAt(revision: Revision): Promise<'ok' | 'compacted'> },

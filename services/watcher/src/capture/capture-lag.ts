@@ -1,4 +1,7 @@
-/** Maximum number of etcd revisions whose times are remembered. At the limit, the newest entry also represents all later revisions. */
+/**
+ * The maximum number of etcd revisions for which the time of first observation is remembered. At the limit, later revisions are merged into
+ * the newest entry.
+ */
 const HEADS_MAX = 128;
 
 export interface ObservedLag {
@@ -19,7 +22,10 @@ export class CaptureLag {
   #captured: { timeline: number; revision: number } | undefined;
   #head = 0;
 
-  /** Records the last captured revision. A new timeline discards the remembered revisions, which belong to the old timeline. */
+  /**
+   * Records the last captured revision. If it is on a new timeline, the remembered revisions are discarded, because they belong to the old
+   * timeline.
+   */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {
       this.#heads = [];

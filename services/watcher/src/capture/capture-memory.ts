@@ -6,7 +6,7 @@ import { TtlBacklog } from '../leases/ttl-backlog.ts';
 /** Minimum number of revisions that must be seen before their mean size is used as an estimate. */
 const REVISIONS_SEEN_MIN = 1_000;
 
-/** The total count and size of the data that a watch has delivered. */
+/** The total number and size of the revisions that a watch has delivered. */
 export interface SeenRows {
   revisionCount: number;
   rowBytes: number;
@@ -35,8 +35,8 @@ export class CaptureMemory {
   /** True if etcd ended the last watch because a response was too large to send. The next watch then requests fragmented responses. */
   needsFragments = false;
   /**
-   * True while the repository has writer records, but this process is not yet allowed to write to it. If another daemon uses the
-   * repository, capture must not resume in this state while the store is unreachable.
+   * True while the repository has writer records, but this process is not yet allowed to write to the repository. In this state, capture
+   * must not resume while the store is unreachable, because another daemon may be using the repository.
    */
   awaitsAdmission = false;
 
@@ -83,7 +83,8 @@ export class CaptureMemory {
   }
 
   /**
-   * Records a revision that the watch skipped. Returns true if the previous watch also skipped it, which means that it will never arrive.
+   * Records a revision that the watch skipped. Returns true if the previous watch also skipped that revision, which means that it will
+   * never arrive.
    */
   isHolePermanent(hole: RevisionHole): boolean {
     const again = this.#hole?.expected === hole.expected;

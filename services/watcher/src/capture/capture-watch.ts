@@ -26,7 +26,7 @@ export interface CaptureWatchOptions {
   limits: FrameLimits;
   budget: MemoryBudget;
   memory: Pick<CaptureMemory, 'needsFragments'>;
-  /** If set, past revisions are fetched with several short watches (segments), which costs etcd less than one long one. */
+  /** If set, past revisions are fetched with several short watches (segments), which causes less load on etcd than one long watch. */
   segments?: { headRevision: Revision; limits: SegmentLimits };
   /** A watch that is paused for this long is cancelled. */
   stalledMsMax: number;
@@ -133,8 +133,8 @@ export class CaptureWatch implements WatchSink, Disposable {
   }
 
   /**
-   * True if this watch should release its memory: other clusters are waiting for memory, and a new watch could fetch the same rows again.
-   * That is not certain once etcd has ended the watch, because etcd may no longer have the rows.
+   * True if this watch should release its memory. That is the case if other clusters are waiting for memory, and a new watch could fetch
+   * the same rows again. Once etcd has ended the watch, the rows are kept, because etcd may no longer have them.
    */
   get shouldYieldMemory(): boolean {
     return this.#buffers.delaysOthers && (this.#end === undefined || this.#givenUp !== undefined);
@@ -187,8 +187,9 @@ export class CaptureWatch implements WatchSink, Disposable {
 
   batch(complete: boolean, headerRevision: number): void {
     this.headRevision = Math.max(this.headRevision, headerRevision);
-    // A new revision arrives in its own response, whose header has that same revision. In a batch of past revisions, the header has etcd's
-    // current revision, which is higher. The rows of the last captured revision are handled by the overlap check.
+    // Detect a batch of past revisions. A new revision arrives in a response of its own, whose header has that same revision. In a batch of
+    // past revisions, the header has etcd's current revision, which is higher. The rows of the last captured revision are left to
+    // `OverlapCheck`.
     if (this.#batchFirst > 0 && headerRevision > this.#batchFirst) {
       this.#backlogs.push(Math.max(this.#batchFirst, this.overlap.anchor + 1));
     }

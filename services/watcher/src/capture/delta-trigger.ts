@@ -21,7 +21,10 @@ export class DeltaTrigger {
     this.#options = options;
   }
 
-  /** Counts bytes that NATS has acknowledged. It never blocks or throws, because the next scheduled delta includes these bytes anyway. */
+  /**
+   * Counts bytes that NATS has acknowledged, and requests a delta if there are enough. It never blocks or throws, because the next
+   * scheduled delta uploads these bytes anyway.
+   */
   published(bytes: number, sequence: number): void {
     this.#bytes += bytes;
     if (this.#isRequesting || this.#bytes < this.#options.deltaBytesMax) return;

@@ -12,11 +12,14 @@ import {
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 const MIB = 1024 * 1024;
-/** A sample is taken early after this many captured bytes, so that a restored database is less than 4 MB larger than the member's. */
+/**
+ * After this many captured bytes, the member's database size is sampled ahead of schedule. That keeps a restored database less than 4 MB
+ * larger than the member's database.
+ */
 const SAMPLE_BYTES = MIB;
 /** Minimum interval between samples, however fast rows arrive. */
 const SAMPLE_MS_MIN = 50;
-/** Bounds for the interval between samples while rows arrive, and for the interval between uploaded records. */
+/** The limits of two intervals: between samples while changes are arriving, and between uploads of the samples. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
 /**
@@ -27,7 +30,7 @@ const IDLE_MS_MAX = 300_000;
 const FIRST_SAMPLE_MS = 5_000;
 /**
  * A sample is uploaded when the database file has grown by this fraction plus 1 MiB. That keeps the size of a restored database within 25 %
- * of the member's.
+ * of the size of the member's database.
  */
 const GROWTH_SHARE = 0.1;
 /**
@@ -53,9 +56,9 @@ export interface FactsRecorderOptions {
 }
 
 /**
- * Samples the compact revision and database size of the watched member, and uploads the samples to the repository. A restore uses them to
- * omit the history that the cluster had already compacted. Only changed values are uploaded, each with the sample before it, so an idle
- * cluster causes no uploads. The recorder never throws, and never delays capture.
+ * Samples the compact revision and database size of the watched member, and uploads the samples to the repository. A restore uses the
+ * samples to omit the history that the cluster had already compacted. A sample is uploaded only if its values have changed, together with
+ * the sample before it. An idle cluster therefore causes no uploads. The recorder never throws, and never delays capture.
  */
 export class FactsRecorder {
   readonly #options: FactsRecorderOptions;
@@ -86,8 +89,8 @@ export class FactsRecorder {
   }
 
   /**
-   * Uploads the remaining samples. If `isWatched` is true, the watch was open until now, so the member still has the same history and one
-   * final sample can be taken.
+   * Uploads the remaining samples. `isWatched` is true if the watch was open until now. The member then certainly still has the same
+   * history, so one final sample is taken.
    */
   async end({ isWatched }: { isWatched: boolean }): Promise<void> {
     this.#stop.abort();
@@ -125,7 +128,7 @@ export class FactsRecorder {
     const before = this.#latest;
     try {
       const found = await ask(before?.compactRevision ?? -1, signal);
-      // The cluster's revision has decreased, so this sample belongs to another timeline.
+      // Discard the sample if the cluster's revision has decreased, because the sample then belongs to another timeline.
       if (found.revision < (before?.revision ?? revision)) return;
       const sample = { at: new Date(clock.now()).toISOString(), ...found };
       this.#latest = sample;

@@ -17,7 +17,7 @@ export interface Frame {
 }
 
 export interface FrameLimits {
-  /** A frame is closed at the end of the first revision that brings it to this size. */
+  /** The target size of a frame. A frame ends with the first revision that brings it to this size. */
   frameBytesTarget: number;
   /** The watch is paused when the buffered rows exceed this size, and resumes below half of it. A single revision may be larger. */
   gatheredBytesMax: number;
@@ -160,7 +160,7 @@ export class FrameGatherer implements RevisionTarget {
     });
   }
 
-  /** Resolves the pending `wait`, because a frame is complete or something else needs the publisher's attention. */
+  /** Resolves the pending `wait`. It is called when a frame is complete, or when the publisher must react to another event. */
   wake(): void {
     const wake = this.#wake;
     this.#wake = undefined;

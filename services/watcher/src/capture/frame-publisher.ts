@@ -12,17 +12,20 @@ import type { RevisionHole } from './revision-assembler.ts';
 import { LINGER_MS_DEFAULT } from '../settings.ts';
 
 /**
- * The number of frames at the start of a burst that are sent at the short interval. All revisions in a frame share one timestamp, so
- * smaller frames keep the timestamps accurate.
+ * How many frames at the start of a burst of writes are sent at the short interval `lingerMs`. All revisions in a frame share one
+ * timestamp, so smaller frames keep the timestamps accurate.
  */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
-/** The watch may release its memory after the stream has been full for this long. A shorter wait is normal before an uploader trims it. */
+/**
+ * How long the event stream must be full before the watch may release its memory. A shorter wait is normal until an uploader trims the
+ * stream.
+ */
 const YIELD_AFTER_BLOCKED_MS = 1_000;
 
 /**
- * Returns how long to batch rows under sustained load, where fewer frames save CPU. If `lingerMs` is below its default, the result stays
- * short too.
+ * Returns how long to collect rows for one frame under sustained load, where fewer frames save CPU. If the user has set `lingerMs` below
+ * its default, the result is also short.
  */
 export function busyLingerOf(lingerMs: number): number {
   return lingerMs < LINGER_MS_DEFAULT ? 4 * lingerMs : BUSY_LINGER_MS;
@@ -44,7 +47,7 @@ export interface PublisherOptions {
   /** Called with the size of each frame of rows that NATS has acknowledged. */
   onRows?: (bytes: number) => void;
   leaseRecordsPerFrameMax: number;
-  /** Minimum interval between two frames. It does not apply while more than one frame is waiting. */
+  /** The minimum interval between two frames. It does not apply while more than one frame is waiting to be published. */
   lingerMs: number;
   /** The longer interval for sustained load, which applies after `BURST_FRAMES` frames. */
   busyLingerMs: number;
@@ -92,8 +95,8 @@ export class FramePublisher {
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
   /**
-   * A leaky bucket to which each frame adds `busyLingerMs`. The longer interval applies once this value is `BURST_FRAMES` intervals ahead
-   * of the clock.
+   * A leaky bucket that detects sustained load. Each frame moves this time forward by `busyLingerMs`. Once it is `BURST_FRAMES` such
+   * intervals ahead of the clock, frames are sent at the longer interval.
    */
   #pacedMs = -Infinity;
   #isAdmitted = false;

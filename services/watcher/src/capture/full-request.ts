@@ -11,7 +11,7 @@ export interface FullRequestOptions {
   /** The last captured revision. It is set if the full snapshot is needed to catch up with etcd. */
   after?: Revision;
   clock: Clock;
-  /** Retry interval while the queue is busy. */
+  /** The retry interval while another full snapshot is queued or running. */
   delayMs: number;
   /** Called before each retry. It returns true if a suitable full snapshot already exists. */
   isStored?: () => Promise<boolean>;
@@ -20,7 +20,8 @@ export interface FullRequestOptions {
 
 /**
  * Queues a task for a full snapshot, and retries until the queue accepts it. The outcome `busy` means that another full snapshot is queued
- * or running. That snapshot may have started too early to contain what the caller needs, so it counts only if `isStored` returns true.
+ * or running. That snapshot may have started too early to contain what the caller needs, so the retries end early only if `isStored`
+ * returns true.
  * @returns The id of the task, or undefined if `isStored` ended the retries.
  * @throws EtcdOpsError CANCELLED
  */

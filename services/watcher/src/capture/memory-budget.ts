@@ -8,7 +8,10 @@
  */
 import { FLOW_CONTROL_WINDOW_BYTES } from '@etcd-ops/etcd-client';
 
-/** The fractions of the memory limit for each part. The rest is for Node.js, per-cluster state, and garbage that is not yet collected. */
+/**
+ * The fractions of the process's memory limit for flow-control windows and for buffers. The rest is for Node.js, per-cluster state, and
+ * garbage that is not yet collected.
+ */
 const SHARE = { windows: 0.05, buffers: 0.2 };
 /** The memory limit that is assumed for a process that has no limit. */
 const LIMIT_BYTES_DEFAULT = 2 ** 30;
@@ -35,7 +38,10 @@ export class MemoryBudget {
   readonly #windowsBytes: number;
   readonly #buffersBytes: number;
   readonly #clusterCount: () => number;
-  /** The waiting requests, smallest first, so that a single large write does not wait for other clusters to catch up. */
+  /**
+   * The waiting requests for memory, smallest first. With this order, a cluster with a single large write does not wait until other
+   * clusters have caught up.
+   */
   readonly #queue: Request[] = [];
   #reservedBytes = 0;
 

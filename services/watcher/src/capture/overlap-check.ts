@@ -38,13 +38,16 @@ export class OverlapCheck {
   #outcome: OverlapOutcome | undefined;
   #seen: RevisionMark | null = null;
 
-  /** `recorded` is the plain or sealed RevisionDigest of the anchor, or null if there is none. */
+  /**
+   * `recorded` is the RevisionDigest of the last captured revision (`anchor`), in plain or sealed form. It is null if no digest was
+   * recorded.
+   */
   constructor(anchor: Revision, recorded: string | null) {
     this.anchor = anchor;
     this.#recorded = recorded;
   }
 
-  /** Resolves when all rows of the anchor have arrived, or when a later revision arrives first. It may never resolve. */
+  /** Resolves when all rows of the last captured revision have arrived, or when a later revision arrives first. It may never resolve. */
   get settled(): Promise<OverlapOutcome> {
     return this.#settled.promise;
   }
@@ -53,12 +56,12 @@ export class OverlapCheck {
     return this.#outcome;
   }
 
-  /** The anchor's rows as this watch delivered them, or null if it delivered no row of that revision. */
+  /** The rows of the last captured revision as this watch delivered them, or null if the watch delivered no row of that revision. */
   get seen(): RevisionMark | null {
     return this.#seen;
   }
 
-  /** Consumes a row at or before the anchor revision. Returns false if the row belongs to a later revision. */
+  /** Consumes a row that belongs to the last captured revision or an earlier one. Returns false if the row belongs to a later revision. */
   takes(main: Revision, tombstone: boolean, value: ByteSlice): boolean {
     if (this.#outcome !== undefined) return false;
     if (main > this.anchor) {

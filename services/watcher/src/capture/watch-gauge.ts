@@ -34,7 +34,7 @@ export class WatchGauge {
     const labels = { cluster: telemetry.cluster };
     let droppedReported = 0;
     let behindTicks = 0;
-    /** The revision at which the last tick found nothing left to capture. */
+    /** The revision at which the last update found nothing left to capture. */
     let idleAt: number | undefined;
     this.#tick = () => {
       const { timeline, revision: captured } = publisher.point;
@@ -42,7 +42,7 @@ export class WatchGauge {
       const oldestMs = watch.gatherer.oldestObservedMs;
       memory.ttls.asking = leases.pendingCount + leases.recordCount;
       const isIdle = head === captured && oldestMs === undefined && watch.assembler.droppedCount === droppedReported;
-      // Skip idle clusters. A large fleet runs a thousand ticks a second, and nearly all of them would set unchanged values.
+      // Skip idle clusters. A large fleet runs a thousand of these updates a second, and nearly all of them would set unchanged values.
       if (isIdle && idleAt === captured) return;
       idleAt = isIdle ? captured : undefined;
       memory.lag.noteHead(head, monotonicMs(clock));

@@ -4,7 +4,7 @@ import type { MemoryBudget, Reservation } from './memory-budget.ts';
 /** A watch may use this much memory without a reservation, so that capturing ordinary writes never waits for other clusters. */
 const UNRESERVED_BYTES = 128 * 1024;
 /**
- * Extra memory for copies of rows, which are made when a response is assembled and again by the NATS client. By default, etcd accepts
+ * The extra memory for copies of rows. Rows are copied when a response is assembled, and again by the NATS client. By default, etcd accepts
  * values of up to 1.5 MiB.
  */
 export const COPIES_BYTES_MAX = 4 * 2 ** 20;
@@ -82,7 +82,8 @@ export class WatchMemory implements Disposable {
   }
 
   #tryAdmit(): boolean {
-    // The rest of a revision must arrive before any of it can be published, however large it is.
+    // Always admit the rest of a partly received revision, however large it is, because no part of a revision can be published before all
+    // of it has arrived.
     return this.#reservation.tryResize(this.#neededBytes()) || this.#options.gatherer.hasPartialRevision;
   }
 

@@ -2,7 +2,8 @@ export interface FairShareOptions {
   clusters: () => number;
   watchers: () => number;
   /**
-   * Delay between releasing two clusters, so that the first has a new owner by then. It is shortened when many clusters must be released.
+   * The delay between releasing two clusters, which gives another watcher time to acquire the first cluster. It is shortened when many
+   * clusters must be released.
    */
   yieldPauseMs: number;
   /** After a cluster has had no owner for this long, any watcher may acquire it, even if that exceeds the watcher's share. */
@@ -72,8 +73,8 @@ export class FairShare {
   }
 
   /**
-   * Returns whether this watcher should release a cluster now. It is called regularly for each owned cluster, which MUST be released if the
-   * result is true.
+   * Returns whether this watcher should release a cluster now. It is called regularly for each owned cluster. If it returns true, the
+   * caller MUST release that cluster.
    */
   mustYield(): boolean {
     const now = this.#monotonicMs();

@@ -13,8 +13,8 @@ export interface ObservedOwner {
 
 /**
  * This watcher's view of which watcher replicas are alive, and which replica owns each etcd cluster. The view is updated from a watch on a
- * NATS KV bucket. Other watchers are considered dead only while this watcher's own heartbeats arrive on that watch, because a broken
- * connection would make all watchers appear dead.
+ * NATS KV bucket. A broken connection would make all watchers appear dead. Other watchers are therefore considered dead only while this
+ * watcher's own heartbeats still arrive on that watch.
  */
 export class FleetView {
   readonly #own: string;

@@ -24,19 +24,28 @@ export interface FleetOptions {
   monotonicMs?: () => number;
 }
 
-/** A watcher that owns at most this many clusters renews each owner key at the configured interval. */
+/**
+ * The number of clusters up to which a watcher renews each owner key at the configured interval. With more clusters, the interval is
+ * longer.
+ */
 const OWNERS_AT_FULL_RATE = 100;
 /** Interval between checks for watchers whose heartbeats have stopped. */
 const CHECK_MS = 250;
 /** Delay between the attempts of successive candidates to acquire an unowned cluster, so that they do not compete. */
 const STAGGER_MS = 500;
-/** The KV watch is considered broken, and is reopened, if this watcher's own stored heartbeat does not arrive on it within this time. */
+/**
+ * The time within which this watcher's own heartbeat must arrive on the KV watch after it was stored. Otherwise the watch is considered
+ * broken, and is reopened.
+ */
 const ECHO_TIMEOUT_MS = 2_000;
 /** Delay before a failed heartbeat is retried. A NATS leader election takes a few seconds, and all watchers wait for it to finish. */
 const HEARTBEAT_RETRY_MS = 250;
 const REOPEN_MS = 100;
 const REOPEN_MS_MAX = 1_000;
-/** An owner key is treated as expired this long after its TTL, because NATS sends no event when a KV key expires. */
+/**
+ * An owner key is treated as expired this long after its TTL has passed. The expiry must be computed, because NATS sends no event when a KV
+ * key expires.
+ */
 const EXPIRY_SLACK_MS = 2_000;
 
 /**
@@ -50,7 +59,10 @@ export class Fleet {
   readonly #monotonicMs: () => number;
   /** TTL of a key that is not renewed. */
   #ttlMs = 0;
-  /** KV revisions of this watcher's own heartbeats: the newest that arrived on the watch, and the oldest that was stored after it. */
+  /**
+   * The KV revisions of two of this watcher's own heartbeats: the newest that has arrived on the watch, and the oldest that was stored but
+   * has not arrived yet.
+   */
   #echoedRevision = 0;
   #awaitedEcho: { revision: number; sinceMs: number } | undefined;
   #reopen = new AbortController();
@@ -97,7 +109,7 @@ export class Fleet {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
-  /** Returns the owner key that a dead watcher left behind, which the highest-ranked candidate may replace. */
+  /** Returns the owner key that a dead watcher left behind. The highest-ranked candidate for the cluster may replace that key. */
   abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
@@ -179,7 +191,8 @@ export class Fleet {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { bus } = this.#options;
-    // After a restart of the NATS server, an existing KV watch takes about 15 s to detect that it must be reopened.
+    // Reopen the watch explicitly after a reconnect. After a restart of the NATS server, an existing KV watch would take about 15 s to
+    // recover by itself.
     const reopen = new AbortController();
     this.#reopen = reopen;
     this.#awaitedEcho = undefined;

@@ -13,8 +13,8 @@ export interface OwnerKey {
 export interface OwnershipOptions {
   key: OwnerKey;
   /**
-   * The work to run while this watcher owns the key. It is aborted and awaited when another watcher acquires the key. It can call
-   * `renewNow` to publish changed status information in the key immediately.
+   * The work to run while this watcher owns the key. It is aborted and awaited when another watcher acquires the key. The work can call
+   * `renewNow` to write changed status information into the key immediately.
    */
   whileOwned: (signal: AbortSignal, renewNow: () => void) => Promise<void>;
   renewMs: () => number;
@@ -36,7 +36,10 @@ export interface Spread {
   released: () => void;
   /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
-  /** Returns whether the owner is missing a file that the cluster needs, while another watcher has that file. */
+  /**
+   * Returns whether the owner should release the cluster because it is missing a file that the cluster needs, and another watcher has that
+   * file.
+   */
   mustGiveUp?: () => boolean;
   /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */
   delayMs: () => number | undefined;
@@ -54,7 +57,8 @@ const WOKEN = 'woken';
 /**
  * Competes for ownership of a cluster until the signal is aborted, and runs `whileOwned` whenever this watcher is the owner. Ownership is
  * used only for load balancing. Two simultaneous owners are safe, because each published message specifies the stream's expected last
- * sequence, so only one owner succeeds. An owner that cannot renew its key therefore keeps capturing until it sees another owner.
+ * sequence, so NATS accepts the message of only one owner. An owner that cannot renew its key therefore keeps capturing until it sees
+ * another owner.
  */
 export async function contendForOwnership(options: OwnershipOptions): Promise<void> {
   const { key, clock, contendMs, signal, spread, random = Math.random } = options;
@@ -112,7 +116,7 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
   while (!ending.aborted) {
     await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
     if (ending.aborted) break;
-    // The controller is replaced before the renewal, so that calling `renewNow` during a renewal triggers a further renewal.
+    // Replace the AbortController before the renewal, so that calling `renewNow` during a renewal triggers a further renewal.
     if (pause.signal.aborted) pause = new AbortController();
     if (options.spread?.mustGiveUp?.() === true) {
       options.logger.info({}, 'Released the cluster to a watcher that has its files');

@@ -11,8 +11,8 @@ interface SpreadOptions {
 }
 
 /**
- * Returns the load-balancing rules for one cluster. Watchers below their share acquire unowned clusters, and watchers above it release
- * clusters. Shares are ignored for a cluster that only some watchers can serve.
+ * Returns the load-balancing rules for one cluster. A watcher that owns less than its share of the clusters acquires unowned clusters, and
+ * a watcher that owns more releases clusters. Shares are ignored for a cluster that only some watchers can serve.
  */
 export function spreadOf(cluster: string, { fleet, share, peers, contendMs }: SpreadOptions): Spread {
   const isRestricted = (): boolean => peers?.isRestricted(cluster) === true;

@@ -7,19 +7,22 @@ const ROUND_ANSWERS_MIN = 8;
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACK_OFF = 0.7;
-/** The lowest limit. A limit below 1 is the fraction of time spent on requests, and is enforced with pauses between single requests. */
+/**
+ * The lowest value of the concurrency limit. A limit below 1 is the fraction of time spent on requests, and is enforced with pauses between
+ * single requests.
+ */
 const SHARE_MIN = 0.01;
 const RECOVERY = 1.5;
 /**
- * Maximum pause between requests. Ten small requests a second do not burden etcd, and a lease whose TTL is not fetched in time is restored
- * with a default TTL.
+ * The maximum pause between requests. Ten small requests a second do not burden etcd. Longer pauses would risk that a lease's TTL is not
+ * fetched in time, and such a lease is restored with a default TTL.
  */
 const PAUSE_MS_MAX = 100;
 
 /**
  * Limits the number of concurrent requests based on their latency, because load that slows these requests also slows etcd's other clients.
- * The limit grows by one after each fast round, and shrinks by a third after a round that was clearly slower than the fastest. When the
- * limit is below 1, requests are sent one at a time with pauses between them.
+ * Latencies are averaged over rounds of several responses. The limit grows by one after each fast round, and shrinks by a third after a
+ * round that was clearly slower than the fastest. When the limit is below 1, requests are sent one at a time with pauses between them.
  */
 export class AdaptiveLimit {
   readonly #max: number;

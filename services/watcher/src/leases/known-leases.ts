@@ -2,7 +2,8 @@ export interface KnownLease {
   /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
   /**
-   * The number of times that the tracker had listed all leases when it last requested this TTL. A recheck is due after the next listing.
+   * The number of times that the tracker had listed all leases when it last requested this lease's TTL. After the next listing, the TTL is
+   * due for a recheck.
    */
   epoch: number;
   /**

@@ -4,7 +4,10 @@ export interface LeaseLimits {
   leaseAsksMax: number;
   /** Maximum number of requests in a second. */
   leaseAsksPerSecondMax: number;
-  /** Maximum number of cached lease ids, and of ids queued for a TTL request. An id beyond the limit is requested when it is seen again. */
+  /**
+   * The maximum number of cached lease ids, and of ids queued for a TTL request. If a lease does not fit, its TTL is requested when the
+   * lease is seen again.
+   */
   leasesKnownMax: number;
   /** Minimum time between two listings of all leases. */
   leaseListPeriodMs: number;

@@ -1,4 +1,4 @@
-/** Used slots at the front of the array are removed in batches of this size, because each removal moves the whole array. */
+/** Consumed entries at the front of the array are removed in batches of this size, because each removal moves the whole array. */
 const SPARE_MAX = 1_024;
 
 /** A bounded first-in, first-out queue. */

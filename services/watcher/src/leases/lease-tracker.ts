@@ -18,7 +18,8 @@ const RECHECKS_MAX = 1_000;
 /** The rate limit for rechecks that do not wait for the next listing. Without it, every put in a busy cluster would cause a recheck. */
 const EARLY_RECHECKS_PER_SECOND = 20;
 /**
- * After this many identical responses, a lease is rechecked at most once a second. Kubernetes attaches all Events of a minute to one lease.
+ * After this many responses with the same TTL, a lease is rechecked at most once a second. This is for heavily used leases: Kubernetes, for
+ * example, attaches all Events of a minute to one lease.
  */
 const CONFIRMATIONS_MAX = 20;
 
@@ -104,7 +105,7 @@ export class LeaseTracker {
     return this.#skippedCount;
   }
 
-  /** Returns the highest revision, at most `last`, up to which `take` has returned the TTLs of all leases. */
+  /** Returns the highest revision up to which `take` has returned the TTLs of all leases. The result is at most `last`. */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
@@ -157,8 +158,8 @@ export class LeaseTracker {
   }
 
   /**
-   * Queues a recheck of a known lease, or returns false if the recheck has to wait. A response that is already in flight may describe the
-   * previous lease with this id.
+   * Queues a recheck of a known lease's TTL, or returns false if the recheck has to wait. A request that is already in flight cannot serve
+   * as the recheck, because its response may describe the previous lease with this id.
    */
   #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
@@ -178,7 +179,7 @@ export class LeaseTracker {
   /** Removes and returns up to `countMax` lease records that are ready to be published. */
   take(countMax: number): LeaseRecord[] {
     const taken = this.#records.splice(0, countMax);
-    // A lease whose request failed stays unsettled, so that the next watcher requests its TTL again.
+    // Do not mark a lease as done if its TTL request failed, so that the next watcher requests the TTL again.
     for (const { id, source } of taken) if (source !== 'unknown') this.#unsettled.settled(id);
     this.#askNext();
     return taken;
@@ -192,7 +193,7 @@ export class LeaseTracker {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
     this.#recheckDeferred(false);
-    // `#listAll` checks this too. Checking it here avoids creating one promise per second for each cluster.
+    // `#listAll` checks this flag too. Checking it here avoids creating one promise per second for each cluster.
     if (this.#wantsAll) await this.#listAll();
     if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
@@ -261,7 +262,10 @@ export class LeaseTracker {
     return true;
   }
 
-  /** Stops sending requests, and ignores responses that are still in flight. Returns the ids of the leases that `take` has not returned. */
+  /**
+   * Stops sending requests, and ignores responses that are still in flight. Returns the ids of the leases whose TTLs `take` has not
+   * returned yet.
+   */
   stop(): bigint[] {
     this.#stopped = true;
     this.#rateLimit.stop();

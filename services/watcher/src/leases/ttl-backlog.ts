@@ -2,8 +2,8 @@
 const MESSAGES_MAX = 256;
 
 /**
- * Counts the lease TTLs that are not in the object store yet, for `status`. The watcher fetches each TTL from etcd (`asking`), and
- * publishes it to the NATS event stream. There it is `waiting` until the uploader has stored that stream sequence.
+ * Counts the lease TTLs that are not in the object store yet, for `status`. A TTL is counted in `asking` while the watcher fetches it from
+ * etcd. Once it is published to the NATS event stream, it is counted in `waiting` until the uploader has uploaded that message.
  */
 export class TtlBacklog {
   #published: { records: number; sequence: number }[] = [];

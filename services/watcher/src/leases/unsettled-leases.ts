@@ -7,7 +7,10 @@ import type { Revision } from '@etcd-ops/core';
 export class UnsettledLeases {
   /** The revision at which each lease was first seen, in ascending order. */
   readonly #firstSeen = new Map<bigint, Revision>();
-  /** Leases of earlier rows whose TTLs a previous watcher did not publish, or that did not fit into the queue. */
+  /**
+   * The leases of earlier rows that still need a TTL request. Either a previous watcher did not publish their TTLs, or they did not fit
+   * into the queue.
+   */
   readonly #older = new Set<bigint>();
   /** Caps the result of `upTo` while the leases of earlier rows are being searched for or fetched. */
   #floor: Revision | undefined;
@@ -29,14 +32,14 @@ export class UnsettledLeases {
     this.#isSearching = true;
   }
 
-  /** Ends the search that `markIncomplete` began, with the complete list of missed leases. */
+  /** Ends the search that `markIncomplete` began. `ids` is the complete list of leases whose TTLs were missed. */
   found(ids: Iterable<bigint>): void {
     for (const id of ids) this.#older.add(id);
     this.#isSearching = false;
     this.#clearFloorIfSettled();
   }
 
-  /** Returns the highest revision, at most `last`, up to which all leases are settled. */
+  /** Returns the highest revision up to which the TTLs of all leases have been published. The result is at most `last`. */
   upTo(last: Revision): Revision {
     const [first] = this.#firstSeen.values();
     return Math.max(0, Math.min(last, this.#floor ?? Infinity, first === undefined ? Infinity : first - 1));

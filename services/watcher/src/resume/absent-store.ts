@@ -29,7 +29,8 @@ type StoreTools = Tools<'spec' | 'signal'> & {
  */
 export async function tryListRepository(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
-  // The writer record cannot be uploaded while uploads are paused, so capture continues as it does during an outage of the store.
+  // Treat paused uploads like an outage of the store, because the writer record cannot be uploaded then either. Capture continues in both
+  // cases.
   const hold = context.uploadHold?.();
   if (hold !== undefined) return hold;
   const ended = new AbortController();
@@ -50,8 +51,8 @@ export async function tryListRepository(tools: StoreTools): Promise<RepositoryNa
 }
 
 /**
- * Waits until the repository can be listed again and returns true, or returns false when the signal is aborted. The clusters of a watcher
- * take turns, because a thousand clusters that all retry every few seconds would overload the store.
+ * Waits until the repository can be listed again, and returns true. Returns false if the signal is aborted first. The retries of all
+ * clusters of a watcher are rate-limited together, because a thousand clusters that each retry every few seconds would overload the store.
  */
 export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'> }): Promise<boolean> {
   try {
@@ -66,8 +67,9 @@ export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'>
 }
 
 /**
- * Resolves when no request from this process to the store has succeeded for twice `PROBE_WAIT_MS`, not even a small probe. The requests of
- * all clusters share one queue, so a single slow request does not indicate an outage.
+ * Resolves when the store appears to be down. That is the case when no request from this process to the store has succeeded for twice
+ * `PROBE_WAIT_MS`, not even a small probe. A single slow request does not indicate an outage, because the requests of all clusters share
+ * one queue.
  */
 async function detectOutage(
   opening: Promise<ObjectStore>,

@@ -58,7 +58,7 @@ export async function catchUpByFull(
     return await poll();
   };
   let found: CaughtUp | undefined;
-  // The queue may be busy with a full snapshot that an earlier session requested.
+  // Check for an existing snapshot, because the queue may be busy with a full snapshot that an earlier session requested.
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
@@ -76,7 +76,8 @@ export async function catchUpByFull(
     found ??= await pollWhenDone();
     if (found !== undefined) return found;
     hasEnded ||= done !== undefined && done.taskId === taskId;
-    // The scheduler retries a snapshot that ran out of disk space. A new request would fail immediately, and send another notification.
+    // Keep waiting if the snapshot ran out of disk space, because the scheduler retries it. A new request would fail immediately, and send
+    // another notification.
     if (hasEnded && !isOutOfSpaceFailure(failureIn(done!))) return notCaughtUp(done!);
     await onWaiting();
     return undefined;

@@ -17,9 +17,11 @@ export interface BacklogFacts {
   revisionBytes: number | undefined;
   /** The used size of etcd's database, or undefined if etcd does not report it. */
   dbBytes: number | undefined;
-  /** The missing revisions are already compacted, so the watch ends at once and reads nothing. */
+  /** True if the missing revisions are already compacted. A watch would then end at once and read nothing. */
   isCompacted: boolean;
-  /** How many revisions capture was behind before the previous snapshot. It is set if the same catch-up has already used a snapshot. */
+  /**
+   * How many revisions capture was behind before the previous full snapshot. It is set only if this catch-up has already used a snapshot.
+   */
   revisionsBehindBefore: number | undefined;
 }
 
@@ -43,7 +45,7 @@ export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
   if (revisionsBehind <= limits.plainRevisionsMax && bytesBehind <= limits.plainBytesMax) return PLAIN;
-  // etcd sends this many revisions in a single batch, so segments would not save any reads.
+  // Use one watch if etcd can send all missing revisions in a single batch, because segments would then not save any reads.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
     return segments(bytesBehind / revisionsBehind, limits);

@@ -25,7 +25,7 @@ import { SeenHead } from './seen-head.ts';
 type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
 type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
-/** While capture is stalled, etcd's revision is uploaded at most this many times per renewal interval of the writer record. */
+/** While capture is stalled, the writer record is updated with etcd's current revision at most this many times per renewal interval. */
 const STALLED_WRITES_PER_RENEWAL = 20;
 
 /** The lease that allows writing to a cluster's repository, and the recorder that supplies the data for each renewal of that lease. */
@@ -54,7 +54,7 @@ export class ClusterRecorder implements RecordContent {
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   /** True once a session has compared etcd with the backups. */
   #hasCompared = false;
-  /** True once the record that the previous process left has been loaded. */
+  /** True once the writer record that the previous process left has been loaded. */
   #hasLoaded = false;
   /** The monotonic time before which `noteStalled` writes no record. */
   #nextStalledWriteMs = -Infinity;
@@ -99,7 +99,10 @@ export class ClusterRecorder implements RecordContent {
     if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
   }
 
-  /** Uploads etcd's new revision immediately while capture is stalled, because this host may be about to fail. It never throws. */
+  /**
+   * Writes etcd's new revision to the writer record immediately while capture is stalled, because this host may be about to fail. It never
+   * throws.
+   */
   async noteStalled(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.context;
     const claim = this.#claim();
@@ -112,8 +115,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Records the state of etcd's users and roles, so that a restore can warn about a change that no full snapshot contains. If `isUrgent` is
-   * true, a new state is uploaded immediately instead of with the next renewal. It never throws.
+   * Records the state of etcd's users and roles, so that a restore can warn if they changed after the last full snapshot. If `isUrgent` is
+   * true, a new state is uploaded immediately instead of with the next renewal of the writer record. It never throws.
    */
   async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
     const { authRevision, authEnabled } = state;
@@ -160,8 +163,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Updates the recorded member list from the last session. A member that was started with `--force-new-cluster` continues the same
-   * history, but its member list must not replace the list of a majority that is still running.
+   * Updates the recorded member list with the list from the last session. A member that was started with `--force-new-cluster` continues
+   * the same history, but that member's list must not replace the list of a majority that is still running.
    */
   async settle(): Promise<void> {
     const listed = this.#listed;
@@ -183,7 +186,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Adopts the members that the uploader recorded. If deltas are off, no watch runs, and the uploader records them with each full snapshot.
+   * Adopts the member list that the uploader recorded. If deltas are disabled, no watch runs, so the uploader records the members with each
+   * full snapshot.
    */
   #adoptFromUploader(record: WriterRecord | undefined): void {
     if (record?.state !== 'writes') return;
@@ -215,7 +219,10 @@ export class ClusterRecorder implements RecordContent {
     };
   }
 
-  /** Returns the record's cluster id and timeline. Until a session has compared etcd with the backups, the repository's values are kept. */
+  /**
+   * Returns the cluster id and timeline for the writer record. Until a session has compared etcd with the backups, the values from the
+   * repository are kept.
+   */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
     const own = this.#cluster ?? { clusterId: '0', timeline: 1 };
     const recorded = this.#recorded;

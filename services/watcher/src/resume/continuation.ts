@@ -14,7 +14,8 @@ export type HeadPosition = 'reached' | 'below';
 export type RaftProgress = 'not-lower' | 'lower' | 'unknown';
 
 /**
- * The evidence for a fork. `timeline-begun` means that a newer timeline exists, and that the revisions from which it continues were lost.
+ * The kinds of evidence that the history has diverged (a fork). `timeline-begun` means that a newer timeline exists, and that the revisions
+ * from which it continues were lost.
  */
 export type ForkEvidence =
   | 'timeline-begun'
@@ -31,8 +32,8 @@ const HEAD_BELOW: BeforeWatch = { decision: 'fork', evidence: 'head-below' };
 const RAFT_BACK: BeforeWatch = { decision: 'fork', evidence: 'raft-index' };
 
 /**
- * The first table, used before the watch opens. A fork means that etcd's history has diverged from the captured history, as after a
- * restore.
+ * The first decision table, which is used before the watch opens. A fork means that etcd's history has diverged from the captured history,
+ * for example after a restore.
  */
 export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<RaftProgress, BeforeWatch>>> = {
   same: {
@@ -46,14 +47,14 @@ export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<R
 };
 
 /**
- * The first result of a watch from the last captured revision. It is the outcome of the overlap check, `nothing` if no rows arrived in
- * time, or `compacted` if etcd cancelled the watch.
+ * The first result of a watch from the last captured revision. Normally it is the outcome of comparing that revision's rows with the
+ * recorded digest. It is `nothing` if no rows arrived in time, and `compacted` if etcd cancelled the watch.
  */
 export type FirstAnswer = OverlapOutcome | 'nothing' | 'compacted';
 /**
- * How the member's compact revision, read after the first result, compares with the last captured revision. If the two are equal, etcd
- * before 3.4.36 and 3.5.18 may omit the delete events of that revision, so a revision that has only deletes disappears. In that case,
- * differing rows are not evidence of a fork.
+ * How the member's compact revision compares with the last captured revision. It is read after the first result of the watch. If the two
+ * are equal, etcd before 3.4.36 and 3.5.18 may omit the delete events of that revision, so a revision that has only deletes disappears. In
+ * that case, differing rows are not evidence of a diverged history.
  */
 export type CompactionPosition = 'below' | 'reached';
 
@@ -68,15 +69,17 @@ const CONTINUE_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false }
 const GAP: AtFirstAnswer = { decision: 'gap' };
 
 /**
- * The second table, used when the watch delivers the last captured revision again. Its rows are the `same` as recorded, different
- * (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted revisions that capture needs.
+ * The second decision table, which is used when the watch delivers the last captured revision again. That revision's rows are the `same` as
+ * recorded, different (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted revisions
+ * that capture needs.
  */
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
   same: { below: CONTINUE, reached: CONTINUE },
   other: { below: { decision: 'fork', evidence: 'rows-differ' }, reached: GAP },
   missing: { below: { decision: 'fork', evidence: 'rows-missing' }, reached: GAP },
   uncompared: { below: CONTINUE_UNPROVEN, reached: CONTINUE_UNPROVEN },
-  // The linearizable read showed that the member has the revision, and it is not compacted, so its rows will still arrive.
+  // Keep waiting if the revision is not compacted. The linearizable read showed that the member has the revision, so its rows will still
+  // arrive.
   nothing: { below: { decision: 'wait' }, reached: GAP },
   compacted: { below: GAP, reached: GAP },
 };

@@ -11,7 +11,10 @@ import {
 } from './resume-point.ts';
 import type { SessionTools } from './session-tools.ts';
 
-/** The cluster's event stream in NATS when this session opened it: its last event, and the event that began the current history. */
+/**
+ * The state of the cluster's event stream in NATS when this session opened it. It has the last event, and the event that began the current
+ * history.
+ */
 export interface StreamTail {
   last?: LastEvent;
   beginning?: Beginning;
@@ -25,8 +28,8 @@ export interface CaptureEnd {
   /** The position that the uploader recorded. */
   state: CapturedPoint | undefined;
   /**
-   * The end of the backups. It is `as-named` if the object names alone showed that the repository has a full snapshot and is not ahead of
-   * the stream.
+   * The last revision in the backups. The value is `as-named` if only the object names were listed, and they showed that the repository has
+   * a full snapshot and is not ahead of the event stream.
    */
   repository: RepositoryPoint | 'as-named' | undefined;
   /** The mean size of a revision in the store, or undefined if it is unknown. */
@@ -39,7 +42,10 @@ export interface CaptureEnd {
 
 type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'writer' | 'signal'>;
 
-/** Maximum number of attempts. The uploader uploads events and trims the stream concurrently, so the state may change between two reads. */
+/**
+ * The maximum number of attempts to read a consistent state. The uploader uploads events and trims the stream at the same time, so the
+ * state may change between two reads.
+ */
 const POLLS_MAX = 5;
 
 /**
@@ -51,8 +57,9 @@ export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<Ca
 }
 
 /**
- * Finds the last captured revision from object names alone, which takes few requests. This works only if the stream continues from the
- * uploader's recorded position, and the repository has nothing newer or cannot be read. Otherwise it returns undefined.
+ * Finds the last captured revision from the event stream and the object names in the repository, which takes few requests. This works only
+ * if the stream continues from the uploader's recorded position, and the repository has nothing newer or cannot be read. Otherwise it
+ * returns undefined.
  */
 async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): Promise<CaptureEnd | undefined> {
   const { context, telemetry, memory, signal } = tools;
@@ -83,7 +90,10 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
   return { resume, state, repository: 'as-named', revisionBytes: meanRevisionBytes(deltas), writers };
 }
 
-/** The slow path, which also reads the repository's manifests and handles a stream that has lost messages. */
+/**
+ * Finds the last captured revision if `findByNames` cannot. It is slower, because it also reads the repository's manifests and handles a
+ * stream that has lost messages.
+ */
 async function findByContent(last: LastEvent | undefined, tools: Tools): Promise<CaptureEnd> {
   const { context, spec, telemetry, memory, writer, signal } = tools;
   const { cluster, logger } = telemetry;
@@ -98,7 +108,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     const connection = await connectStream(context.bus, cluster, durable, { signal, earlier: memory.stream });
     memory.stream = connection;
     if (isReached(connection, stream)) return { ...found, resume: findResumePoint({ stream, state, repository }) };
-    // Messages that an uploader has trimmed in the meantime are not lost.
+    // Read the upload position again. Messages that an uploader has uploaded and trimmed in the meantime are not lost.
     const after = await readDurablePoint(context.bus, cluster);
     if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);

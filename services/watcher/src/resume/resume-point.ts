@@ -20,7 +20,8 @@ export interface RepositoryPoint extends CapturedPoint {
   /** True if the timeline has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
   hasFull: boolean;
   /**
-   * True if a delta ends at `revision`, which means that the rows of that revision came from the event stream or were written in its place.
+   * True if a delta ends at `revision`. The rows of that revision then came from the event stream, or were extracted from a full snapshot
+   * instead.
    */
   endsInDelta: boolean;
   /** The mean size of a revision in the newest deltas, or undefined if there are no deltas. */
@@ -31,7 +32,7 @@ export type ResumeSource = 'stream' | 'state' | 'repository';
 
 export interface ResumePoint extends CapturedPoint {
   source: ResumeSource;
-  /** The highest known timeline. After a fork, capture begins the timeline with the next number. */
+  /** The highest known timeline number. If the history has diverged, capture begins a timeline with the next number. */
   newestTimeline: number;
 }
 
@@ -45,8 +46,8 @@ export interface ResumeSources {
 }
 
 /**
- * Chooses the point at which capture resumes. It is the newest of these three, and the first of them in a tie: the end of the event stream,
- * the uploader's recorded position, and the end of the repository's deltas. Returns undefined if nothing was ever captured.
+ * Chooses the point at which capture resumes. The candidates are the end of the event stream, the uploader's recorded position, and the end
+ * of the repository's deltas. The newest candidate wins, and in a tie the first. Returns undefined if nothing was ever captured.
  *
  * The uploaded data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then verify a revision that is
  * too old, and could overlook that etcd was restored since. A full snapshot that is ahead of the stream is ignored, because it may not

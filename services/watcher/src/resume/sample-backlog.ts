@@ -20,8 +20,9 @@ interface SampleOptions {
 }
 
 /**
- * Samples the missed revisions at several positions, newest first, and yields the mean revision size of each sample. Sampling is needed
- * because the burst of writes that caused the lag often differs from earlier traffic. The iteration ends when a sample fails.
+ * Samples the missed revisions at several positions, newest first, and yields the mean revision size of each sample. The size of earlier
+ * revisions is a poor estimate, because the burst of writes that caused the lag often differs from earlier traffic. The iteration ends when
+ * a sample fails.
  */
 export async function* sampleBacklog(
   member: Pick<EtcdMember, 'watch'>,
@@ -36,7 +37,7 @@ export async function* sampleBacklog(
   }
 }
 
-/** Returns the row bytes of each revision of one sample. */
+/** Returns the size in bytes of each revision in one sample. */
 async function readSizes(
   member: Pick<EtcdMember, 'watch'>,
   startRevision: Revision,

@@ -8,7 +8,10 @@ export class SeenHead {
   readonly #clock: Clock;
   readonly #storingMs: number;
   #last: Sample | undefined;
-  /** The observed revision that will next be recorded as `due`, which means that it should have been uploaded by then. */
+  /**
+   * The observed revision that will next be recorded as `due`. A revision is due once enough time has passed that it should have been
+   * uploaded.
+   */
   #aging: Sample | undefined;
   #due: SeenRevision | undefined;
   /** The values that an earlier process recorded. They are used until a session has compared etcd with the backups. */
@@ -51,15 +54,15 @@ export class SeenHead {
 
   /**
    * Adopts the values of an earlier writer record.
-   * @param isOwn False if this host may be a clone of the host that wrote the record. Fencing treats a `headRevision` as evidence that this
-   * host has written to the repository.
+   * @param isOwn False if this host may be a clone of the host that wrote the record. That matters because fencing treats a `headRevision`
+   * in the record as evidence that this host has written to the repository.
    */
   inherit({ timeline, headRevision: revision, seenAt: at, due }: WriterRecord, isOwn: boolean): void {
     const seen = higher(revision === undefined ? undefined : { revision, at }, due);
     if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };
   }
 
-  /** Returns the fields for a record of this timeline. `seenAtMs` is 0 if nothing is known. */
+  /** Returns the revision fields for a writer record of this timeline. `seenAtMs` is 0 if no revision is known. */
   fields(timeline: number): HeadFields & { seenAtMs: number } {
     const inherited = this.#inherited?.timeline === timeline ? this.#inherited : undefined;
     const seen = this.last ?? (inherited?.isOwn === true ? inherited.seen : undefined);

@@ -28,7 +28,10 @@ export interface SessionTools {
   recorder: ClusterRecorder;
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
-  /** The member that receives all requests of this session, because a check of one member is not valid for any other member. */
+  /**
+   * The member that receives all requests of this session. Only one member is used, because checking one member's history says nothing
+   * about any other member.
+   */
   member: EtcdMember;
   /** Returns the header of the linearizable read that selected the member. Only the first call returns it. */
   takeHead: () => ResponseHeader | undefined;
@@ -54,12 +57,12 @@ export interface WatchInSegments {
   segmentsMax: number;
 }
 
-/** An open watch that has passed the overlap check, with the last captured revision. */
+/** An open watch whose first rows were checked against the last captured revision, together with that revision. */
 export interface OpenWatch {
   watch: CaptureWatch;
   point: PublishedPoint;
   inSegments?: boolean;
-  /** Whether the cluster has the rows that were recorded for that revision. */
+  /** True if etcd was confirmed to have the rows that were recorded for the last captured revision. */
   isCompared?: boolean;
   /**
    * True if the watch was opened while the store was unreachable. The repository and its writer records are checked when the store is back.
@@ -68,8 +71,8 @@ export interface OpenWatch {
   /** The member's version, if already known. */
   version?: string | undefined;
   /**
-   * Logs that capture has resumed. It is called only if the session may write, because a session that waits for another daemon retries
-   * every few seconds.
+   * Logs that capture has resumed. It is called only once the session is allowed to write. A session that waits for another daemon is
+   * retried every few seconds, and would otherwise log this each time.
    */
   logResumed?: () => void;
 }
@@ -84,6 +87,6 @@ export interface NewHistory {
   /** The last revision that was captured before the new history. */
   after?: Revision;
   compacted?: Revision;
-  /** Logs the fork. It is called once it is certain that no other member continues the captured history. */
+  /** Logs that the history has diverged. It is called once it is certain that no other member continues the captured history. */
   logForked?: () => void;
 }

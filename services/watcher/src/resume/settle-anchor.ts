@@ -8,7 +8,7 @@ import type { OverlapOutcome } from '../capture/overlap-check.ts';
 export interface AnchorLimits {
   /** How long to wait for the first rows of the watch before checking whether the revision was compacted. */
   anchorWaitMs: number;
-  /** Timeout for the first rows. */
+  /** The maximum time to wait for the first rows of the watch. */
   anchorWaitMsMax: number;
 }
 
@@ -40,12 +40,13 @@ export async function settleAnchor(
   recorded: string | null,
   { headRevision, ...options }: SettleOptions,
 ): Promise<SettledAnchor> {
-  // Without a recorded digest, there is nothing to compare. If the anchor was compacted, etcd will still cancel the watch.
+  // Without a recorded digest, there is nothing to compare. If the last captured revision was compacted, etcd will still cancel the watch.
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer, compactRevision } = await awaitFirstAnswer(watch, options);
-    // If later revisions exist, they will arrive, so a delay only means that etcd is slow. Compaction is checked after the final wait.
+    // If later revisions exist, the watch will deliver them, so a delay only means that etcd is slow. In that case, check for a compaction
+    // only after the final wait.
     const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
     if (isAwaited) continue;
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
@@ -126,7 +127,10 @@ function compactRevisionOf(end: WatchEnd): Revision {
   });
 }
 
-/** Checks whether the compact revision is below the anchor. It never decreases, so `below` was also true when the watch responded. */
+/**
+ * Checks whether the compact revision is below the last captured revision. The compact revision never decreases, so if it is `below` now,
+ * it was also below when the watch responded.
+ */
 async function checkCompaction(watch: CaptureWatch): Promise<'below' | 'reached'> {
   return (await watch.member.readAt(watch.overlap.anchor - 1)) === 'ok' ? 'below' : 'reached';
 }

@@ -28,9 +28,11 @@ export interface AuthFollowerOptions {
   signal: AbortSignal;
 }
 
-/** On etcd 3.4, a check has to read all of etcd's metrics, so it runs only once in this many poll intervals. */
+/** On etcd 3.4, a check for changed users has to read all of etcd's metrics, so it runs only once in this many poll intervals. */
 const POLLS_PER_METRICS = 3;
-/** After a denied check, this many poll intervals are skipped, because even a denied check is a raft proposal and a line in etcd's log. */
+/**
+ * After etcd has denied a check, this many poll intervals are skipped. Even a denied check causes a raft proposal and a line in etcd's log.
+ */
 const POLLS_PER_REFUSAL = 20;
 /** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;
@@ -51,15 +53,18 @@ export interface LogPosition {
 }
 
 /**
- * Returns whether the last auth state is still valid, which is true if the raft log has no new entry except for the query itself. The query
- * may be a raft proposal, so repeating it would cause constant writes in an idle cluster.
+ * Returns whether the last auth state that etcd returned is still valid. It is valid if the raft log has no new entry except for the auth
+ * query itself. That query may be a raft proposal, so repeating it without need would cause constant writes in an idle cluster.
  */
 export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: LogPosition): boolean {
   const entryCount = now.raftIndex - answered.raftIndex;
   return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);
 }
 
-/** Rate-limits the full snapshots that changes to users trigger. The first is immediate, and the delay grows while users keep changing. */
+/**
+ * Rate-limits the full snapshots that are requested because etcd users have changed. The first snapshot is requested immediately, and the
+ * delay grows while users keep changing.
+ */
 export class AuthFullPauses {
   readonly #firstMs: number;
   #last: { state: AuthState; atMs: number; pauseMs: number } | undefined;
@@ -116,20 +121,21 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
         'Users or roles changed; requesting a full snapshot',
       );
       const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
-      // A snapshot that is already running may have started after the change, and so may contain it.
+      // A snapshot that is already running may have started after the users changed, and so may already contain the new users.
       const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
       await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isStored, signal });
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (signal.aborted) return;
-      // The capture session already reports outages. A missing permission persists until an operator grants it.
+      // Only a missing permission needs a warning, because it persists until an administrator grants it. The capture session already
+      // reports outages.
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
       const level = missesRight && !hasWarned ? 'warn' : 'debug';
       hasWarned ||= missesRight;
       telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;
-      // Only a cluster that has authentication enabled denies this request.
+      // Record that authentication is enabled, because only such a cluster denies this request.
       await recorder.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }
   }

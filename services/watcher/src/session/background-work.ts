@@ -49,7 +49,7 @@ export class BackgroundWork {
     this.#running.push(work(this.#stop.signal));
   }
 
-  /** Runs work that can wait until rows are being captured. */
+  /** Runs low-priority work, which can wait until the capture of changes has started. */
   later(work: () => Promise<void>): void {
     const { later, telemetry } = this.#options;
     const { signal } = this.#stop;

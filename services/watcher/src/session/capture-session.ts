@@ -116,7 +116,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   }
 }
 
-/** Returns a gap if the way in which the watch ended shows that the revisions after the last captured revision will never arrive. */
+/** Returns a gap if the reason why the watch ended shows that the next revisions will never arrive. */
 function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
   if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
   // A compaction past the last captured revision is detected here only if that revision had no recorded digest.
@@ -143,21 +143,24 @@ async function planResume(
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
   const next = await resumeCapture(resume, tools);
   if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, side);
-  // A new history and a catch-up by snapshot each request their own full snapshot.
+  // Skip the check for a missing full snapshot after a new history or a catch-up by snapshot, because both request a full snapshot
+  // themselves.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
   const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
     if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
-  // `as-named` means that only object names were listed. The check that the deltas have a full snapshot as their base can then run later.
+  // `as-named` means that only the object names in the repository were listed. In that case, the check that the deltas follow a full
+  // snapshot runs later.
   if (repository !== 'as-named') scheduleMissingBase(repository);
   else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
 }
 
 /**
- * Keeps capturing into NATS while the store is unreachable, because etcd might otherwise compact the revisions. The watch is cancelled when
- * the store is reachable again, so that the next session checks the repository.
- * @throws the store's error if a new history must begin, because its timeline number and first full snapshot require the repository.
+ * Keeps capturing into NATS while the store is unreachable, because etcd might otherwise compact the revisions before they are captured.
+ * The watch is cancelled when the store is reachable again, so that the next session checks the repository.
+ * @throws the store's error if a new history must begin, because the new timeline number and the first full snapshot require the
+ * repository.
  */
 function withoutStore(
   next: OpenWatch | NewHistory,
@@ -299,7 +302,7 @@ function createLeaseTracker(
   });
 }
 
-/** Aborts `target` some time after `signal`; returns a function that cancels this. */
+/** Aborts `target` `delayMs` after `signal` is aborted. Returns a function that cancels this. */
 function abortLater(target: AbortController, signal: AbortSignal, delayMs: number): () => void {
   let timer: NodeJS.Timeout | undefined;
   const begin = (): void => {
@@ -325,7 +328,8 @@ function recordFacts(
     revision,
     deltaPeriodMs: spec.snapshots.deltaPeriodMs,
     sample: async (known, signal) => {
-      // The order of these reads matters: a size from before a defragmentation must not be recorded for a revision after it.
+      // Keep the order of these two reads. Otherwise a database size from before a defragmentation could be recorded for a revision after
+      // it.
       const compaction = await findCompactRevision(member, known, { signal });
       status = await member.status({ signal });
       return { ...compaction, databaseBytes: status.dbBytes };

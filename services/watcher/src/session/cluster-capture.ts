@@ -35,7 +35,10 @@ export interface ClusterCaptureOptions {
   /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
   budget: MemoryBudget;
-  /** The first of three process-wide rate limiters, which are for low-priority work, for status requests, and for the other polls. */
+  /**
+   * Three rate limiters that all clusters of this process share. They are for low-priority work, for status requests, and for the other
+   * polls.
+   */
   later: Pace;
   authPace: Pace;
   pollPace: Pace;
@@ -63,9 +66,9 @@ const DETAIL_LENGTH_MAX = 4_096;
 const GOOD_SESSION_MS = 10_000;
 
 /**
- * Streams one cluster's changes into NATS until it is stopped. Each session watches one member, and a new session starts with backoff when
- * it ends. This is the watcher's only retry layer. Alongside the sessions, this class polls the health of the members, etcd's users and
- * roles, and etcd's current revision (the head).
+ * Streams one cluster's changes into NATS until it is stopped. Each session watches one member. When a session ends, a new session starts
+ * after a backoff, and the watcher retries nowhere else. Alongside the sessions, this class polls the health of the members, etcd's users
+ * and roles, and etcd's current revision (the head).
  */
 export class ClusterCapture {
   readonly #options: ClusterCaptureOptions;
@@ -89,7 +92,7 @@ export class ClusterCapture {
   #etcd: EtcdFacts | undefined;
   /** The endpoints to watch while some members have diverged from the majority. */
   #preferredEndpoints: readonly string[] | undefined;
-  /** The endpoints whose history was found not to continue the captured history, since capture last ran. */
+  /** The endpoints whose history does not continue the captured history. The set covers the time since capture last ran. */
   readonly #rejectedEndpoints = new Set<string>();
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
@@ -177,7 +180,8 @@ export class ClusterCapture {
       clock: context.clock,
       signal: background,
     });
-    // The first poll reads the recorded members from the store. It waits, so that it does not delay captures that have not started yet.
+    // Start polling only once this cluster's first session may start. The first poll reads the recorded members from the store, and must
+    // not delay captures that have not started yet.
     const polling = this.#firstTurn.promise.then(() => poll.run());
     const auth = followAuth({
       ...this.#options,
@@ -201,7 +205,10 @@ export class ClusterCapture {
     }
   }
 
-  /** Records etcd's revision one last time. While capture is paused, no watch shows what etcd has written since the last attempt. */
+  /**
+   * Records etcd's revision one last time. This is needed while capture is paused, because no watch then reports what etcd has written
+   * since the last session.
+   */
   async #noteLastHead(): Promise<void> {
     const { spec, context, recorder } = this.#options;
     const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
@@ -209,7 +216,10 @@ export class ClusterCapture {
     recorder.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
   }
 
-  /** Moves the watch away from diverged members, because their revisions do not match the full snapshots, which come from the majority. */
+  /**
+   * Moves the watch away from members whose data differs from the majority's. Full snapshots come from the majority, so changes from such a
+   * member would not match them.
+   */
   #avoid(diverged: readonly string[]): void {
     const others = this.#endpoints().filter((endpoint) => !diverged.includes(endpoint));
     this.#preferredEndpoints = diverged.length === 0 || others.length === 0 ? undefined : others;
@@ -226,7 +236,8 @@ export class ClusterCapture {
   /** Chooses fallback endpoints after a failure of etcd, and returns to the configured ones when they work again. */
   async #chooseEndpoints(signal: AbortSignal): Promise<void> {
     const before = this.#endpoints();
-    // Some differences between members show only in their hashes, but hashing is too expensive to repeat at every retry during an outage.
+    // Compare hashes only after the members were found to have different data. Some differences show only in hashes, but hashing is too
+    // expensive to repeat at every retry during an outage.
     const hash = this.#failedWith === 'PROOF_FAILED' ? 'auto' : 'never';
     if (hash === 'auto' || this.#failedWith.startsWith('ETCD_') || before !== this.#options.spec.endpoints) {
       await this.#members.reroute(hash, signal);
@@ -342,7 +353,10 @@ export class ClusterCapture {
     }
   }
 
-  /** Postpones the next query of etcd's revision if a status already shows that the member has a leader and that everything is captured. */
+  /**
+   * Postpones the next query of etcd's revision if a status response already shows that the member has a leader and that everything is
+   * captured.
+   */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
@@ -415,8 +429,8 @@ function ttlsOf({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked'
 }
 
 /**
- * Replaces the error for a changed cluster id. Its usual advice is to correct the endpoints, but they were correct when the connection was
- * made.
+ * Replaces the advice in the error for a changed cluster id. The usual advice is to correct the endpoints, but the endpoints were correct
+ * when the connection was made.
  */
 function explainNewClusterId(error: unknown): never {
   if (!isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) {

@@ -11,7 +11,7 @@ const POLLS_PER_REFUSAL = 20;
 export interface Reading {
   /** The statuses that the members returned, in the order of the endpoints. */
   statuses: MemberStatus[];
-  /** All members are queried again after one to two times this interval. */
+  /** The base interval until all members are queried again. The actual interval is between one and two times this value. */
   pauseMs: number;
 }
 
@@ -29,8 +29,8 @@ export interface ClusterPollOptions {
 
 /**
  * Polls a cluster at two rates. A frequent *tick* requests the status of one member, which shows whether anything was written. A less
- * frequent *reading* queries all members. A reading replaces a tick when it is due, and also runs immediately if the leader, the alarms or
- * the responding member have changed.
+ * frequent *reading* queries all members. When a reading is due, it runs instead of the tick. A reading also runs immediately if the
+ * leader, the alarms or the responding member have changed.
  */
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;
@@ -82,7 +82,7 @@ export class ClusterPoll {
     if (before !== undefined && before !== this.#fingerprint && !signal.aborted) this.#beginReading();
   }
 
-  /** Starts reading all members in the background, because a frozen member would delay the status polls. */
+  /** Starts querying all members. This runs in the background, because a frozen member would otherwise delay the status polls. */
   #beginReading(): void {
     this.#reading ??= this.#read();
   }
@@ -92,7 +92,7 @@ export class ClusterPoll {
     const { statuses, pauseMs } = await readMembers();
     this.#reading = undefined;
     this.#readingDueMs = this.#after(pauseMs);
-    // Prefer the same member as before, because only the raft positions of one member can be compared.
+    // Prefer the same member as before, because raft positions can be compared only if they come from the same member.
     const status = statuses.find(({ memberId }) => memberId === this.#last?.memberId) ?? statuses[0];
     if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
       this.#note(status);

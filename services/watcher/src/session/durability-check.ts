@@ -18,9 +18,9 @@ export interface DurabilityCheckOptions {
 }
 
 /**
- * Checks, alongside capture, that the captured events are being uploaded. If delta tasks succeed but the uploaded position does not
- * advance, messages may be missing from the middle of the stream, so that no reader can reach its end. The watch is then cancelled, and the
- * next session resumes before the missing messages. Deltas that fail because the store is unreachable are ignored by this check.
+ * Checks, alongside capture, that the captured events are being uploaded. If delta tasks succeed but the upload position does not advance,
+ * messages may be missing from the middle of the event stream. The uploader cannot read past such a hole. The watch is then cancelled, and
+ * the next session resumes before the missing messages. This check ignores deltas that fail because the store is unreachable.
  */
 export class DurabilityCheck {
   readonly #options: DurabilityCheckOptions;
@@ -82,8 +82,8 @@ export class DurabilityCheck {
   }
 
   /**
-   * Checks after a reconnect whether NATS has lost its newest messages. Publishing the next event would detect that, but an idle cluster
-   * has no events.
+   * Checks after a reconnect whether NATS has lost its newest messages. Publishing the next event would also detect the loss, but an idle
+   * cluster has no next event.
    */
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;

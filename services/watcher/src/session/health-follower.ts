@@ -9,8 +9,8 @@ import type { Reading } from './cluster-poll.ts';
 import type { MemberTracker } from './member-tracker.ts';
 
 /**
- * The interval between health checks grows with the number of clusters, so a few clusters are checked every few seconds, and a thousand
- * stay cheap.
+ * The time that each cluster adds to the interval between health checks. A few clusters are checked every few seconds, and checking a
+ * thousand clusters still causes little load.
  */
 const PAUSE_MS_PER_CLUSTER = 1_000;
 const PAUSE_MS_MIN = 5_000;
@@ -18,9 +18,12 @@ const PAUSE_MS_MAX = 60_000;
 /** Maximum interval between health checks while the cluster has a problem. */
 const TROUBLE_PAUSE_MS = 10_000;
 const CERTIFICATES_MS = 600_000;
-/** Interval for reading peer certificates. It is long, because etcd logs each handshake that it rejects at a peer URL. */
+/** The interval for reading peer certificates. It is long because etcd rejects the TLS handshake at a peer URL, and logs each rejection. */
 const PEER_CERTIFICATES_MS = 3_600_000;
-/** Interval for reading a certificate that expires soon. It is short, so that the problem is resolved soon after the renewal. */
+/**
+ * The interval for reading a certificate that expires soon. It is short, so that the expiry warning disappears soon after the certificate
+ * is renewed.
+ */
 const EXPIRING_MS = 60_000;
 
 export interface HealthFollowerOptions {
@@ -59,7 +62,7 @@ export class HealthFollower implements Disposable {
     const { clock, etcd, clusters } = context;
     const startedAt = new Date(clock.now()).toISOString();
     try {
-      // Certificates are read first, because no member can be reached once they have expired.
+      // Read the certificates before querying the members, because the query fails once the certificates have expired.
       await this.#readCertificates(this.#clientCertificates, (access) => certificateEnds(access, signal));
       await using loan = await etcd.borrow(spec, { signal });
       const cluster = await members.read(loan.cluster, signal);
@@ -130,8 +133,8 @@ export class HealthFollower implements Disposable {
 }
 
 /**
- * Returns the endpoints that capture must avoid. In a split brain, capture stays on its current side, because only an operator may choose a
- * side.
+ * Returns the endpoints of diverged members, which capture must avoid. In a split brain, capture stays with the members that it currently
+ * watches, because only a user may decide which side is right.
  */
 function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
   const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));

@@ -2,7 +2,10 @@ import type { CaptureFacts } from '@etcd-ops/bus';
 
 type Position = Pick<CaptureFacts, 'timeline' | 'revision' | 'headRevision'>;
 
-/** Shorter pauses between writes are not reported, because the time of the last delta is then recent enough. */
+/**
+ * The shortest pause between writes that is reported as an idle period. After a shorter pause, the time of the last delta is recent enough
+ * to measure the backup lag.
+ */
 const IDLE_MS_MIN = 60_000;
 
 /**

@@ -26,7 +26,10 @@ export interface MemberTrackerOptions {
 }
 
 const TIMEOUT_MS = 5_000;
-/** The member reader is replaced after this time, which refreshes its cached quotas and closes its connections to removed members. */
+/**
+ * The maximum age of the object that queries the members. Replacing it refreshes the cached quotas and closes the connections to removed
+ * members.
+ */
 const READER_AGE_MS_MAX = 3_600_000;
 /** How long a network partition must last before this daemon steps down. It is longer than a member restart or a leader election. */
 const STEP_DOWN_MS = 30_000;
@@ -71,8 +74,8 @@ export class MemberTracker implements Disposable {
       this.#polled = { cluster, reader, sinceMs };
     }
     const { reader } = this.#polled;
-    // Read the members from the store only once per reader. Behind a gRPC proxy, no members are ever recorded, so every poll would read
-    // again.
+    // Read the recorded members from the store only once for each new member reader. Behind a gRPC proxy, no members are ever recorded, so
+    // every poll would otherwise read the store again.
     const recorded = this.#polled.sinceMs === sinceMs ? await recorder.recorded() : recorder.lastRecorded;
     // With `split: 'sides'`, endpoints that belong to different clusters are reported as the sides of a split, and cause no error.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
@@ -104,8 +107,8 @@ export class MemberTracker implements Disposable {
   }
 
   /**
-   * Checks that a member belongs to the majority. It is called before a new history begins because the member's history differs from the
-   * captured history.
+   * Checks that a member belongs to the majority. It is called if the member's history differs from the captured history, before a new
+   * history is begun for that reason.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
@@ -143,7 +146,7 @@ export class MemberTracker implements Disposable {
     return cluster;
   }
 
-  /** Steps down once the partition has lasted for `STEP_DOWN_MS`. */
+  /** Gives up the role of the active daemon once the network partition has lasted for `STEP_DOWN_MS`. */
   async #notePartitioned(): Promise<void> {
     const { context, claim, logger } = this.#options;
     this.#partitionedSinceMs ??= monotonicMs(context.clock);

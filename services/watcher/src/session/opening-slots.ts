@@ -1,8 +1,8 @@
 import { ResponseTimer, Semaphore } from '@etcd-ops/core';
 
 /**
- * Limits how many clusters start their watches at the same time. If a hundred clusters started together, each would
- * be ready only as late as the slowest. A slot is released after `lentMsMax`, so that an unreachable cluster does not block the others.
+ * Limits how many clusters start their watches at the same time. If a hundred clusters started together, they would all be ready only as
+ * late as the slowest. A slot is released after `lentMsMax` at the latest, so that an unreachable cluster does not block the others.
  * `ResponseTimer` extends that time while the process is short of CPU, because further starts would then only slow each other down.
  */
 export class OpeningSlots {
@@ -14,7 +14,7 @@ export class OpeningSlots {
     this.#lentMsMax = options.lentMsMax;
   }
 
-  /** Resolves when a slot is free, or the signal is aborted. Dispose the slot when the capture is open, or will not be opened. */
+  /** Resolves when a slot is free, or the signal is aborted. Dispose of the slot once the capture has started, or has failed to start. */
   async take(signal: AbortSignal): Promise<Disposable> {
     const slot = await this.#slots.take(signal).catch(() => undefined);
     if (slot === undefined) return { [Symbol.dispose]: () => {} };

@@ -44,7 +44,10 @@ export interface PlannedState {
 
 type Listed = Awaited<ReturnType<typeof listSource>>;
 
-/** Resolves the task's point in time in its source, and checks that the private key decrypts the backups. @throws TaskWaits, TaskFailure */
+/**
+ * Resolves the task's point in time in the repository of `restore.source`, and checks that the private key decrypts the backups.
+ * @throws TaskWaits, TaskFailure
+ */
 export async function planFromSource(run: TaskRun): Promise<PlannedState> {
   try {
     return await planListed(run, await listSource(run));
@@ -87,8 +90,8 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
 }
 
 /**
- * Looks up the approved state in the source again, because no pin protects it there. Returns undefined if the EtcdStore points to a
- * different location than in the plan, or if that location contains another cluster.
+ * Looks up the approved state in the source repository again, because no pin protects that state from retention. Returns undefined if the
+ * EtcdStore points to a different location than in the plan, or if that location contains another cluster.
  */
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};

@@ -6,8 +6,8 @@ import { admitSource, sourceStoreName, type Repository } from './source-access.t
 import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 /**
- * Returns the repository that a restore reads: its source, or else the repository of its EtcdBackup. The private key always comes from a
- * Secret in the task's namespace, and is never a key of the fleet.
+ * Returns the repository that a restore reads. That is `restore.source` if it is set, and otherwise the repository of the task's
+ * EtcdBackup. The private key always comes from a Secret in the task's namespace, and is never a key of the fleet.
  * @throws TaskWaits, TaskFailure
  */
 export function restoredRepository(run: TaskRun): Repository {

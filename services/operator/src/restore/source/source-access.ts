@@ -22,7 +22,7 @@ export function sourceStoreName({ metadata, spec }: EtcdTask, { settings }: Flee
 /**
  * Returns the repository of `restore.source`, if the task's namespace may read it.
  * @param store The EtcdStore that `sourceStoreName` names, if it exists.
- * @throws TaskWaits for what a change of the store can correct, and TaskFailure for a repository of others.
+ * @throws TaskWaits if a change of the EtcdStore can fix the problem, and TaskFailure if the repository belongs to another tenant.
  */
 export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet: Fleet): Repository {
   const { namespace } = task.metadata;
@@ -45,8 +45,8 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
 }
 
 /**
- * Returns whether a namespace may read a repository. It may read everything in its own stores, whose credentials it has anyway. In a shared
- * store, it may read only what its own EtcdBackups could reach.
+ * Returns whether a namespace may read a repository. A namespace may read everything in its own EtcdStores, because it has their
+ * credentials anyway. In a shared EtcdStore, it may read only the repositories that its own EtcdBackups could use.
  */
 export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
   if (store.metadata.namespace === namespace) return true;

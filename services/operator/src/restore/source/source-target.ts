@@ -24,8 +24,8 @@ interface PlannedTarget {
 }
 
 /**
- * Describes what happens to the state that is replaced. @throws TaskWaits, TaskFailure if the task would not save a state that could be
- * saved.
+ * Describes what happens to the current state of etcd, which the restore replaces.
+ * @throws TaskWaits, TaskFailure if the current state could be backed up first, but the task as written would not do that.
  */
 export async function planSourceTarget(run: TaskRun, found: Target): Promise<PlannedTarget> {
   const { backupName } = run.task.spec;
@@ -42,7 +42,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
   if (isSource(run, own)) return { target, sentence: describeWriter(backupName), warnings };
   if (run.isRefusedWriter()) return { target, sentence: NOT_SAVED, warnings };
-  // A store that fails would otherwise be noticed only when etcd has stopped.
+  // Test the store now. Otherwise a failure of the store would be noticed only after etcd has stopped.
   try {
     await callApi(run.operator.context.ops, 'list', { cluster: own.name }, { answer: listAnswerSchema });
   } catch (error) {
@@ -87,15 +87,18 @@ function describeWriter(backup: string): string {
   return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as the source. Delete that EtcdBackup if this is a recovery drill. It pins nothing for this task, so the current data will remain only on the volumes.`;
 }
 
-/** Endpoints are not compared, because one server can have several names. */
+/**
+ * Returns whether a repository has the same bucket and name as the restore's source. Store endpoints are not compared, because one server
+ * can have several host names.
+ */
 function isSource(run: TaskRun, { name, store }: Repository): boolean {
   const source = restoredRepository(run);
   return name === source.name && placeOfObject(store, name) === placeOfObject(source.store, name);
 }
 
 /**
- * Warns that the users of the source come with its data.
- * @throws TaskWaits, TaskFailure if neither the final check nor the backup could sign in afterwards.
+ * Warns that the restore also brings back the etcd users of the source repository.
+ * @throws TaskWaits, TaskFailure if neither the final check nor the EtcdBackup could authenticate to etcd afterwards.
  */
 export async function planSourceUsers(run: TaskRun, { source }: PlannedState): Promise<string[]> {
   if (source?.authEnabled !== true) return [];
@@ -112,7 +115,7 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
 
 /** Returns whether the task backs up and pins the state that it replaces. */
 export function savesReplacedState(run: TaskRun): boolean {
-  // The backups of another etcd do not hold that state.
+  // If the EtcdBackup belongs to another etcd, its backups cannot contain the state that is replaced.
   if (run.status.plan?.target === 'OtherCluster') return false;
   return run.task.spec.restore!.source === undefined || !isSource(run, run.cluster());
 }
@@ -124,7 +127,7 @@ export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   if (!savesReplacedState(run)) return state.bumped!.revision;
   await storeWaitingChanges(run);
   const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
-    // Missing or damaged backups may be the reason for this restore.
+    // Ignore a permanent error, because missing or damaged backups may be the reason for this restore.
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
     throw error;
   });

@@ -8,7 +8,11 @@ import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 type EtcdAccess = Awaited<ReturnType<ServiceContext['etcd']['accessOf']>>;
 
-/** Returns the certificates and users of a restore as local files: those of its EtcdBackup, or else of `restore.etcd`. @throws TaskWaits */
+/**
+ * Returns the etcd certificates and users for a restore as local files. They come from the task's EtcdBackup, or from `restore.etcd` if
+ * there is none.
+ * @throws TaskWaits
+ */
 export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 'tls' | 'auth' | 'maintenanceAuth'>> {
   const { api, context } = run.operator;
   const { metadata, spec } = run.task;
@@ -46,8 +50,9 @@ export async function accessWithoutBackup(run: TaskRun, target: Target): Promise
 }
 
 /**
- * Returns the endpoint of the task's Service. The final check writes a key, so a Service that may point to another etcd, such as
- * production, is rejected. @throws TaskWaits
+ * Returns the endpoint of the Service that the task names. A Service is rejected if it may point to another etcd, such as production,
+ * because the final check writes a key.
+ * @throws TaskWaits
  */
 export async function serviceEndpoint({ task }: TaskRun, target: Target): Promise<string | undefined> {
   const { service, tls } = task.spec.restore!.etcd ?? {};
