@@ -4,7 +4,7 @@ import { z } from 'zod';
 /** The settings of the garbage collector process. The retention policy is set in each cluster's spec instead. */
 export const garbageCollectorSettings = z.object({
   garbageCollectorDryRun: booleanSetting({ default: false }).describe(
-    'Runs garbage collection as a dry run, which logs and counts but deletes nothing.',
+    'Runs garbage collection as a dry run, which logs and counts the expired backups, but deletes nothing.',
   ),
   garbageCollectorConcurrency: concurrencySetting(64).describe(
     'How many repositories are garbage-collected at the same time. Default: up to 8.',
@@ -13,7 +13,7 @@ export const garbageCollectorSettings = z.object({
     'How many copies to secondary stores run at the same time. Default: up to 8.',
   ),
   garbageCollectorOrphanGraceMs: integerSetting({ min: 60_000, max: 365 * 86_400_000, default: 86_400_000 }).describe(
-    'The age at which the parts of an unfinished upload count as abandoned.',
+    'The age at which the parts of an unfinished upload are treated as abandoned and deleted.',
   ),
 });
 

@@ -8,16 +8,16 @@ export const maintainerSettings = z.object({
     'How many clusters are defragmented at the same time. The members of a cluster are always defragmented one at a time. Default: 1, or up to 4 if each cluster takes more than 30 s.',
   ),
   maintainerWitnessConcurrency: concurrencySetting(1_024).describe(
-    'How many clusters are asked for hashes (HashKV) at the same time. These requests mostly wait for compactions. Default: up to 80.',
+    'How many clusters are asked for hashes (HashKV) at the same time. The default is high because these requests spend most of their time waiting for compactions. Default: up to 80.',
   ),
   maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: DEFRAG_GAIN_MIN.percent }).describe(
-    'A member is defragmented only if at least this share of its file would be freed.',
+    'A member is defragmented only if at least this share of its database file would be freed.',
   ),
   maintainerLagEntriesMax: integerSetting({ min: 0, max: 1_000_000, default: 1_000 }).describe(
     'How many raft entries a member may lag behind the leader and still count as healthy.',
   ),
   maintainerRecoveryTimeoutMs: integerSetting({ min: 1_000, max: 3_600_000, default: 60_000 }).describe(
-    'How long the cluster may take to recover after each step.',
+    'How long the cluster may take to become healthy again after each step of a defragmentation.',
   ),
 });
 

@@ -67,7 +67,7 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
         },
         facts: { key: toPrefix },
         remedy: {
-          en: 'Give each mirror its own prefix with --to-prefix, or continue the existing mirror with --mirror-name.',
+          en: 'Give each mirror its own prefix with --to-prefix, or pass the name of the existing mirror in --mirror-name to continue that mirror.',
           zh: '请用 --to-prefix 为每个镜像指定单独的前缀，或用 --mirror-name 继续那个镜像。',
         },
       });
@@ -98,7 +98,7 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
     },
     facts: { key: toPrefix },
     remedy: {
-      en: 'Give this mirror its own name with --mirror-name, or use the same prefixes as in its first run.',
+      en: 'Give this mirror its own name with --mirror-name, or use the same prefixes as when the existing mirror first ran.',
       zh: '请用 --mirror-name 为这个镜像指定单独的名称，或沿用首次运行时的前缀。',
     },
   });
@@ -124,6 +124,7 @@ export function paused(name: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The mirror ${name} is paused`,
     facts: { ofMirror: 'paused', name },
-    remedy: 'Run `etcd-ops mirror resume` first, or choose the state to write with --revision or --time.',
+    remedy:
+      'Run `etcd-ops mirror resume` first, or use --revision or --time to choose which state of the source is written to the target.',
   });
 }

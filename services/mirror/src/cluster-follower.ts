@@ -44,10 +44,10 @@ export class ClusterFollower {
 
 function compactedTooSoon(revision: number, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('ETCD_COMPACTED', {
-    message: `The source compacted revision ${revision} before the mirror had read it, for the ${COPIES_MAX}th time`,
+    message: `The mirror could not copy the source. In each of ${COPIES_MAX} attempts, the source compacted the revision that was being copied. The last attempt was at revision ${revision}`,
     facts: { ofMirror: 'copy-compacted' },
     remedy:
-      'Compact the source less often until the first copy is done, or copy from a backup: leave out --from-cluster.',
+      'Compact the source less often until the first copy is done, or leave out --from-cluster to copy from a backup instead.',
     cause,
   });
 }

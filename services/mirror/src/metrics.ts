@@ -98,7 +98,7 @@ function declare(metrics: Metrics) {
   });
   const states = metrics.gauge({
     name: 'mirror_state',
-    help: '1 for the state that the mirror is in.',
+    help: '1 for the state that the mirror is currently in.',
     labels: { cluster, state: STATES },
   });
   const differences = metrics.gauge({

@@ -37,7 +37,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   // Skip the check if the target has a checkpoint, because the first copy has then already passed it.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
-    message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Copying would then delete the source's newer writes`,
+    message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Nothing was copied, because a copy onto the source would delete the keys written since the backup`,
     facts: { key: keyText(mapping.toPrefix) },
   });
 }

@@ -127,7 +127,7 @@ export class RepositorySource {
     }
     if (reached < to) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: `The deltas end at revision ${reached}, before ${to}`,
+        message: `The deltas of the source end at revision ${reached}, but the mirror needs the changes up to revision ${to}`,
       });
     }
   }

@@ -37,10 +37,10 @@ export const operatorSettings = z.object({
   // The limit is a setting, because a pod cannot see the size limit of its emptyDir, and the kubelet evicts a pod that exceeds it. The
   // manifests of version 0.5 allow 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
-    'The size of the largest full snapshot that the operator unpacks in TMPDIR to check the passwords of a restore.',
+    'The size of the largest full snapshot that the operator unpacks in TMPDIR to check the etcd passwords in a backup before a restore.',
   ),
   operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
-    'How long after the leader last renewed its Lease another replica takes over.',
+    'The duration of the Lease for leader election. Another replica takes over if the leader has not renewed the Lease for this long.',
   ),
   operatorStatusPeriodMs: integerSetting({ min: 100, max: 3_600_000, default: 15_000 }).describe(
     'The minimum time between two updates of the numbers in the status of an EtcdBackup. Changed conditions are written without this delay.',

@@ -62,8 +62,8 @@ export function recoverStep(
     `Next: run the command from the field steps on ${hostname()}, ${place}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
     // The bump must cover all writes up to the time of the recovery, so it cannot be calculated in advance (see `planSafeBump`).
-    'It calculates its own revision bump when it runs, and prints the result.',
-    'To preview it, replace --yes with --plan.',
+    'The command calculates its own revision bump when it runs, and prints the result.',
+    'To preview the recovery, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
   ];
   const line = withCommandPrefix(`etcd-ops recover cluster ${shellLine(words)} --yes </dev/null`, prefix);

@@ -76,7 +76,7 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (snapshot === undefined) return { kind: 'latest', ...onTimeline };
   if (timeline !== undefined) {
     throw usage({
-      en: 'A snapshot already belongs to one timeline: remove the timeline',
+      en: 'A snapshot already belongs to one timeline: remove the timeline from the request',
       zh: '快照已属于某条时间线：请去掉 timeline',
     });
   }

@@ -23,7 +23,7 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   if (target.includes('\0')) throw refused(target, 'it is not a path');
   if (roots.length === 0) {
     const remedy = {
-      en: 'On the restorers, set ETCD_OPS_RESTORE_ROOTS to the directories that restores may write to, and restart the restorers.',
+      en: 'Set ETCD_OPS_RESTORE_ROOTS for the restorer service to the directories that restores may write to, and restart that service.',
       zh: '请在 restorer 的 ETCD_OPS_RESTORE_ROOTS 中指定用于恢复的目录，然后重启它们。',
     };
     throw refused(target, 'this restorer has no restore roots', remedy);
@@ -45,7 +45,7 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
     });
   }
   throw refused(target, `it is outside the restore roots of ${hostname()}`, {
-    en: `Specify a new directory below ${roots.join(' or ')}. A restore request writes the data there, and not on the etcd hosts.`,
+    en: `Specify a new directory below ${roots.join(' or ')}. A restore request writes the data on the host of the restorer service, and not on the etcd hosts.`,
     zh: `请指定 ${roots.join(' 或 ')} 之下的新目录。请求在那里生成数据，而不是在 etcd 的主机上。`,
   });
 }

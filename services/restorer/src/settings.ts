@@ -9,7 +9,7 @@ const AT_A_TIME =
 /** The restorer's own settings. */
 export const restorerSettings = z.object({
   restoreRoots: listSetting().describe(
-    'The directories below which restores that are requested over NATS may write. If none is set, such requests are refused.',
+    'The restore roots. A restore that is requested over NATS may write only below these directories. If none is set, such requests are refused.',
   ),
   restoreExpiryHours: z.coerce
     .number()
@@ -17,7 +17,7 @@ export const restorerSettings = z.object({
     .max(100_000)
     .default(0)
     .describe(
-      'Restored files are deleted after this many hours, unless an etcd has been started on them. It applies only to restores made while it is set. With 0, nothing is deleted.',
+      'Restored files are deleted after this many hours, unless an etcd has been started on them. The setting applies only to restores that were made while it was set. With 0, nothing is deleted.',
     ),
   restoreShell: z
     .string()
@@ -50,7 +50,7 @@ export const restorerSettings = z.object({
     .max(200)
     .default('any')
     .describe(
-      'The pool whose restore requests this process runs. With `any`, it runs the requests that specify no pool.',
+      'The pool (a named queue of restores) from which this restorer takes requests. With `any`, the restorer runs the requests that specify no pool.',
     ),
   verifyConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   mergeConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
@@ -69,7 +69,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The directory with the etcd credentials that `undelete` and `rollback` over NATS, and the console, use to read and change running clusters. If it is not set, such requests are refused. docs/operations/undelete.md explains who can use the credentials.',
+      'The directory with the etcd credentials for reading and changing running clusters. They are used by the console, and by `undelete` and `rollback` over NATS. If it is not set, such requests are refused. docs/operations/undelete.md explains who can use the credentials.',
     ),
   proofEtcd: z
     .string()

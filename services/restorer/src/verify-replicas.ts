@@ -67,7 +67,7 @@ function resultOf(destination: string, found: EtcdOpsError | Record<string, unkn
   const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
     message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },
     remedy: (say) => ({
-      en: `For details, run ${say.command('verify', '--destination', destination)}. If you delete a damaged object from that store, it is copied again.`,
+      en: `For details, run ${say.command('verify', '--destination', destination)}. If you delete a damaged object from the off-site copy, the object is copied again from the primary store.`,
       zh: `请查看 ${say.command('verify', '--destination', destination)}。在副本中删除损坏的对象后，它会被重新复制。`,
     }),
   });

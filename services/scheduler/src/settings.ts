@@ -25,7 +25,7 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
  * The shared description of the settings that limit a chain's length. Settings with the same description share a line in docs/SETTINGS.md.
  */
 const CHAIN =
-  "A new chain begins once the deltas since the last full snapshot exceed both this many uncompressed bytes and this percentage of the snapshot's size.";
+  "A new full snapshot is requested once the deltas since the last one exceed both this many uncompressed bytes and this percentage of the snapshot's size.";
 
 /**
  * The scheduler's settings, which should be the same on all schedulers of a fleet. Schedules, time zones and periods are in each cluster's
@@ -33,7 +33,7 @@ const CHAIN =
  */
 export const schedulerSettings = z.object({
   schedulerJitterMsMax: integerSetting({ min: 0, max: 3_600_000, default: 60_000 }).describe(
-    'The maximum delay (jitter) after the scheduled time of full snapshots, garbage collections and defragmentations, which spreads the load of a fleet.',
+    'The maximum delay (jitter) after the scheduled time of full snapshots, garbage collections and defragmentations. Each cluster gets a different delay, which spreads the load of a fleet.',
   ),
   schedulerChainBytesMin: integerSetting({ min: 1, max: Number.MAX_SAFE_INTEGER, default: 256 * MIB }).describe(CHAIN),
   schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 100 }).describe(CHAIN),

@@ -24,7 +24,7 @@ export const uploaderSettings = z.object({
     'Delay before the first retry of an upload task. The delay grows with each retry.',
   ),
   spoolFullBackoffMs: integerSetting({ min: 0, max: 600_000, default: 0 }).describe(
-    'Delay before a full snapshot is retried after the spool directory ran out of space. The delay doubles each time, and blocks other full snapshots of the cluster. With 0, the task fails, and the scheduler requests the snapshot again later.',
+    'Delay before a full snapshot is retried after the spool directory ran out of space. The delay doubles each time. No other full snapshot of the cluster can run during the delay. With 0, the task fails, and the scheduler requests the snapshot again later.',
   ),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
     'Time without a heartbeat after which a task is reassigned to another uploader.',

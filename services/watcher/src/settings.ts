@@ -11,7 +11,7 @@ const SEGMENTS =
   'Maximum lag, in revisions and in bytes, at which capture catches up with several short watches (segments). With a larger lag, it catches up from a full snapshot.';
 const LEASE_ASKS = 'Maximum number of requests to etcd for lease TTLs: at the same time, and per second.';
 const ANCHOR =
-  'How long to wait for the first changes from a new watch: before checking for a compaction, and before the watch fails.';
+  'Two timeouts for the first changes from a new watch. After the first, the watcher checks for a compaction. After the second, the watch fails.';
 const RECONNECT =
   'Delay before a failed capture is restarted: the initial delay, and the maximum delay after repeated failures.';
 
@@ -21,7 +21,7 @@ export const watcherSettings = z.object({
     'Target size of a NATS message with captured changes. A message ends with the first revision that brings it to this size.',
   ),
   lingerMs: integerSetting({ min: 0, max: 1_000, default: LINGER_MS_DEFAULT }).describe(
-    'How long changes are batched into one NATS message under steady load. After a few seconds of load, the interval grows to at least 50 ms, or to four times this value if it is below 5.',
+    'How long changes are batched into one NATS message under steady load. After a few seconds of load, the interval grows to at least 50 ms, or to four times this setting if the setting is below 5 ms.',
   ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
     'Maximum size of the changes that are buffered in memory for one cluster before its watch is paused. All clusters together use at most a quarter of the memory limit.',
@@ -34,19 +34,19 @@ export const watcherSettings = z.object({
   segmentsRevisionsMax: integerSetting({ min: 1, max: 10_000_000, default: 100_000 }).describe(SEGMENTS),
   segmentsBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 64 * MIB }).describe(SEGMENTS),
   segmentRevisions: integerSetting({ min: 1, max: 1_000, default: 1_000 }).describe(
-    'Number of revisions in one segment of a catch-up. etcd sends up to 1,000 revisions in one batch, so with smaller segments, part of each batch is discarded.',
+    'Number of revisions in one segment, which is one of the short watches with which capture catches up. etcd sends up to 1,000 revisions in one batch, so with smaller segments, part of each batch is discarded.',
   ),
   segmentsMax: integerSetting({ min: 1, max: 512, default: 16 }).describe(
     "Maximum number of segments that are requested at the same time. More segments catch up sooner, but block etcd's writes for longer.",
   ),
   segmentsWaitingBytesMax: integerSetting({ min: MIB, max: 1024 * MIB, default: 16 * MIB }).describe(
-    'Maximum bytes of buffered segments.',
+    'Maximum number of bytes that are buffered for the segments of a catch-up.',
   ),
   revisionBytesGuess: integerSetting({ min: 1, max: 64 * MIB, default: 4 * KIB }).describe(
     'Assumed mean size of a revision, until real revisions have been measured.',
   ),
   stalledMsMax: integerSetting({ min: 100, max: 600_000, default: 10_000 }).describe(
-    'A watch that is blocked for this long is cancelled.',
+    'A watch that has been paused for this long is cancelled.',
   ),
   catchUpPollMs: integerSetting({ min: 10, max: 60_000, default: 500 }).describe(
     'Interval for checking whether the full snapshot for a catch-up has been uploaded.',
@@ -67,7 +67,7 @@ export const watcherSettings = z.object({
   reconnectDelayMs: integerSetting({ min: 1, max: 60_000, default: 250 }).describe(RECONNECT),
   reconnectDelayMsMax: integerSetting({ min: 1, max: 600_000, default: 5_000 }).describe(RECONNECT),
   authPollMs: integerSetting({ min: 100, max: 86_400_000, default: 3_000 }).describe(
-    'Interval between checks for changed etcd users and roles. One watcher runs at most 50 checks per second. A check after a write causes a raft proposal.',
+    'Interval between checks for changed etcd users and roles. One watcher runs at most 50 checks per second. If etcd has received a write since the last check, the check causes a raft proposal.',
   ),
   fullRequestDelayMs: integerSetting({ min: 10, max: 600_000, default: 2_000 }).describe(
     'Delay before the request for the first full snapshot of a new history is retried, if the task queue is busy.',

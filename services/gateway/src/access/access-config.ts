@@ -86,7 +86,7 @@ function isNetwork(text: string): boolean {
 
 const FILE_BYTES_MAX = 1024 * 1024;
 const REMEDY = {
-  en: 'docs/operations/console.md lists the settings.',
+  en: 'See docs/operations/console.md for the valid access settings.',
   zh: '各项设置见 docs/zh/operations/console.md。',
 };
 

@@ -55,7 +55,7 @@ export const ACCESS_REFUSALS = {
     status: 502,
     message: { en: 'The sign-in provider did not confirm who you are', zh: '登录服务未能确认您的身份' },
     why: {
-      en: 'The provider did not respond or rejected the sign-in, or its response belongs to another or an expired attempt.',
+      en: 'The provider did not respond, or it rejected the sign-in, or its response belongs to a different or expired sign-in attempt.',
       zh: '该服务未响应、已拒绝，或其响应属于另一次或已过期的登录。',
     },
     remedy: {
@@ -91,7 +91,7 @@ export const ACCESS_REFUSALS = {
       en: 'Reading values requires the reader role for this cluster.',
       zh: '查看 value 需要此集群的 reader 角色。',
     },
-    remedy: { en: 'Ask an admin of this console for that role.', zh: '本控制台的管理员可以授予该角色。' },
+    remedy: { en: 'Ask an admin of this console for the reader role.', zh: '本控制台的管理员可以授予该角色。' },
   },
   SECRET_HIDDEN: {
     status: 403,

@@ -106,7 +106,7 @@ function apply(server: Server, pair: TlsPair, { certFile, keyFile }: TlsFiles): 
         zh: `${certFile} 中的证书与 ${keyFile} 中的私钥不能一起使用`,
       },
       remedy: {
-        en: 'Write the renewed certificate and its key into these files; they are read again every 30 s.',
+        en: 'Write the renewed certificate and its private key into these two files. The console reads them again every 30 s.',
         zh: '请把更新后的证书及其私钥写入这两个文件；它们每 30 秒重新读取一次。',
       },
       cause,

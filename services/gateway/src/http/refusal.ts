@@ -52,7 +52,7 @@ const REFUSALS = {
   CLUSTER_NOT_REACHED: {
     status: 404,
     message: { en: 'This console has no connection to the running cluster', zh: '此控制台无法访问运行中的集群' },
-    why: { en: 'It can read only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
+    why: { en: 'The console can read only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
     remedy: {
       en: 'To undelete keys, run `etcd-ops undelete`. To see the running cluster here, start `etcd-ops ui` with --endpoints, and add --cluster-name if there are several clusters. To change keys, also add --allow-writes.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
@@ -66,7 +66,7 @@ const REFUSALS = {
       zh: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
     },
     remedy: {
-      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` already has that user, its log shows why NATS rejects it.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` already has that user, the log of `gateway` shows why NATS rejects the user.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
     },
   },
@@ -81,7 +81,7 @@ const REFUSALS = {
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {
-      en: 'Create a subdirectory there with the name of the cluster. Put the file `endpoints` into it and, if etcd requires them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
+      en: 'In ETCD_OPS_UNDELETE_AUTH_DIR, create a subdirectory with the name of the cluster, and put the file `endpoints` into it. If etcd requires credentials, add the files `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
       zh: '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
     },
   },
@@ -100,7 +100,7 @@ const REFUSALS = {
   WRITES_OFF: {
     status: 403,
     message: { en: 'This console cannot write to the cluster', zh: '此控制台不能写入集群' },
-    why: { en: 'It was started without permission to write.', zh: '启动时未允许写入。' },
+    why: { en: 'The console was started without permission to write to etcd.', zh: '启动时未允许写入。' },
     remedy: {
       en: 'Start `etcd-ops ui` with --allow-writes or --write-username. `up --ui` and `snapshot --ui` accept the same flags, and also --write-clusters.',
       zh: '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
@@ -137,11 +137,17 @@ const REFUSALS = {
       en: 'Keys were attached to the lease or detached from it after the page showed it.',
       zh: '显示之后，有 key 加入或离开了该租约。',
     },
-    remedy: { en: 'Review the keys of the lease, and revoke it again.', zh: '请查看其 key，然后重新撤销。' },
+    remedy: {
+      en: 'Review the keys that are now attached to the lease, and then revoke the lease again.',
+      zh: '请查看其 key，然后重新撤销。',
+    },
   },
   PLAN_TOO_LARGE: {
     status: 422,
-    message: { en: 'These keys are too many or too large for one plan', zh: '所选 key 过多或过大，无法放入一个计划' },
+    message: {
+      en: 'The selected keys are too many or too large for one plan',
+      zh: '所选 key 过多或过大，无法放入一个计划',
+    },
     why: {
       en: 'A plan keeps all its keys in memory, and the limit here is 256 MiB.',
       zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
@@ -174,7 +180,7 @@ const REFUSALS = {
     message: { en: 'The request failed', zh: '请求失败' },
     why: { en: 'This is a bug in etcd-ops.', zh: '这是 etcd-ops 的程序错误。' },
     remedy: {
-      en: 'The cause is shown in the terminal of `etcd-ops ui`. Please report the bug.',
+      en: 'The cause of the error is shown in the terminal of `etcd-ops ui`. Please report the bug.',
       zh: '原因显示在运行 `etcd-ops ui` 的终端中，请报告该问题。',
     },
   },

@@ -111,7 +111,7 @@ export class BackupRegistrar {
         this.#recordAcceptance(backup, {
           status: 'True',
           reason: 'Suspended',
-          message: 'The services do not connect to this etcd.',
+          message: 'The etcd-ops services do not connect to this etcd.',
         });
         return undefined;
       }
@@ -121,7 +121,7 @@ export class BackupRegistrar {
       const isChanged = await this.#register(await this.#withPreset(spec, backup));
       this.#recordAcceptance(
         backup,
-        { status: 'True', reason: 'Registered', message: 'The services use this spec.', store },
+        { status: 'True', reason: 'Registered', message: 'The etcd-ops services are using this spec.', store },
         isChanged,
       );
       return resyncMs;

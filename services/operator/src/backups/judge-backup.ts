@@ -177,13 +177,13 @@ function missingEvidence(
 ): Finding | undefined {
   const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
   if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
-    return starting(capture?.waitsFor ?? 'Capturing changes has not started with this spec yet.');
+    return starting(capture?.waitsFor ?? 'The services have not yet started to capture changes with this spec.');
   }
   if (listed?.problem !== undefined) {
     return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
   }
   if (listed === undefined || (listed.range === undefined && !listed.isCurrent)) {
-    return starting('The store is being listed.');
+    return starting('The operator is listing the backups in the store.');
   }
   if (listed.range === undefined) {
     return {

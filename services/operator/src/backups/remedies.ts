@@ -54,7 +54,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'deletion':
       return remedyOfDeletion(problem, command, context);
     case 'more-deletions':
-      return `These deletions appear here once the listed ones are undone or accepted. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
+      return `These further deletions are listed here once the deletions that are already listed have been undone or accepted. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
       return `Set the private key in encryption.identity: ${edit}.`;
@@ -127,7 +127,7 @@ function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): strin
   const order = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
   const move = `delete its EtcdBackup, and this EtcdBackup takes over within minutes. If the other backup was stopped in a different way, confirm the takeover: ${order}.`;
   return facts['side'] === 'displaced'
-    ? `This etcd was backed up to the repository first, but another etcd has taken the repository over. If the other etcd is a copy, ${move}`
+    ? `This etcd was backed up to the repository first, but another etcd has taken the repository over. If the other etcd is only a copy of this etcd, ${move}`
     : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced even while the other backup is paused. ${rehearsal} To replace the other etcd, ${move}`;
 }
 

@@ -142,13 +142,13 @@ async function add(run: TaskRun): Promise<number> {
   }
   const recovery = await planRecovery(run, member, { isDown: true, asVoter });
   if (!approvesRemovals(run.status.plan!, recovery)) {
-    throw new TaskWaits('Another member is down, and the approved plan does not remove it.');
+    throw new TaskWaits('Another member is down, and the approved plan does not include removing that member.');
   }
   await applyRecovery(run, recovery);
   const { cluster, listed } = await observeMember(run, member);
   // Continue only with a newly added member. A member id that has already voted must never start with an empty raft log.
   if (listed?.state !== 'unstarted') {
-    throw new TaskWaits('The member list does not show the new member.');
+    throw new TaskWaits('The member list of etcd does not show the new member.');
   }
   const joining = { memberId: listed.id.toString(16), clusterId: cluster.facts.clusterId.toString(16) };
   return await goTo(run, 'Swap', { joining, message: 'Preparing the volume.' });

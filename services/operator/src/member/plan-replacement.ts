@@ -50,7 +50,7 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
   if ((asVoter || listed?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voters)) {
     throw new TaskFailure(
-      `The other members might not keep a quorum while ${podName} is stopped. Repair them first, or restore all members: ${restore}.`,
+      `The other members might not keep a quorum while ${podName} is stopped. Repair the other members first, or restore all members: ${restore}.`,
     );
   }
   const isReady = (await findPod(run))?.status?.conditions?.some(
@@ -130,7 +130,7 @@ async function requireClaims({ task, operator }: TaskRun, { pod, data, wal = dat
     );
     if (found === undefined || found.metadata.deletionTimestamp !== undefined) {
       throw new TaskWaits(
-        `The PersistentVolumeClaim ${claim} is deleted. The StatefulSet creates it again with the pod: \`kubectl -n ${namespace} delete pod ${pod}\`.`,
+        `The PersistentVolumeClaim ${claim} is deleted. Delete the pod, so that the StatefulSet creates the claim and the pod again: \`kubectl -n ${namespace} delete pod ${pod}\`.`,
       );
     }
   }

@@ -21,8 +21,9 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
       if (isNeeded) warnings.push(`${name} of ${pod} is kept, because etcd or an unfinished restore needs it.`);
       else folders.push({ pod, name, bytes });
     }
-    if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data than these folders.`);
-    if (unlisted > 0) warnings.push(`${pod} has ${unlisted} more folders, which need another task.`);
+    if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data, only these folders of old data.`);
+    if (unlisted > 0)
+      warnings.push(`${pod} has ${unlisted} more folders of old data. Create another task to remove them.`);
   }
   const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
   if (unread.length > 0) {

@@ -140,7 +140,7 @@ const specSchema = z.object({
   store: storeNameSchema
     .optional()
     .describe(
-      `The EtcdStore for the backups. Default: the EtcdStore \`default\` in the operator's namespace. Once backups exist, a change must be confirmed with the annotation ${NEW_STORE}.`,
+      `The EtcdStore for the backups. Default: the EtcdStore \`default\` in the operator's namespace. Once backups exist, changing the store must be confirmed with the annotation ${NEW_STORE}.`,
     ),
   suspend: z
     .boolean()
@@ -205,12 +205,12 @@ const statusSchema = z.object({
   restorable: z
     .object({
       timeline: revisionSchema.describe(
-        'The timeline of the range. A new timeline begins when the history of etcd diverges, for example after a restore.',
+        'The timeline of the restorable range. A new timeline begins when the history of etcd diverges, for example after a restore.',
       ),
-      fromRevision: countSchema.describe('The oldest revision.'),
-      toRevision: countSchema.describe('The newest revision.'),
-      fromTime: timeSchema.optional().describe('The time of the oldest revision.'),
-      toTime: timeSchema.optional().describe('The time of the newest revision.'),
+      fromRevision: countSchema.describe('The oldest restorable revision.'),
+      toRevision: countSchema.describe('The newest restorable revision.'),
+      fromTime: timeSchema.optional().describe('The time of the oldest restorable revision.'),
+      toTime: timeSchema.optional().describe('The time of the newest restorable revision.'),
     })
     .optional()
     .describe('The newest range in which every revision can be restored.'),

@@ -184,7 +184,7 @@ const restoreSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      'If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. Default: like false, but the summary of the plan warns if the passwords differ.',
+      'If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. By default, they also get the passwords of the restored state, and the summary of the plan warns if those differ from the Secrets.',
     ),
   jobs: jobsSchema.optional().describe('The resources and scheduling of the Jobs that write to the volumes.'),
   replicas: z
@@ -289,7 +289,7 @@ const specSchema = z
         'Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving.',
       ),
     unpin: z
-      .object({ pin: pinIdSchema.describe('The pin that is shown in the status of the EtcdBackup.') })
+      .object({ pin: pinIdSchema.describe('The pin to release, as shown in the status of the EtcdBackup.') })
       .optional()
       .describe(
         'Accepts a data loss or a deletion. This releases the pin that protects the earlier state, and clears the alarm.',
@@ -363,9 +363,12 @@ const planSchema = z.object({
     .array(z.string())
     .optional()
     .describe('The changes that the task will make. At most 50 keys are listed, and values are never shown.'),
-  warnings: z.array(z.string()).optional().describe('What to consider before the approval.'),
-  pauseFirst: z.array(z.string()).optional().describe('What must be paused before the approval.'),
-  confirmation: z.string().optional().describe('Identifies the plan for the restorer.'),
+  warnings: z.array(z.string()).optional().describe('Warnings to consider before approving the plan.'),
+  pauseFirst: z
+    .array(z.string())
+    .optional()
+    .describe('The controllers that must be paused before the plan is approved.'),
+  confirmation: z.string().optional().describe('A token by which the restorer service recognises this plan.'),
   target: z
     .enum(['SameCluster', 'OtherCluster', 'Unknown'])
     .optional()
@@ -377,7 +380,7 @@ const planSchema = z.object({
     .optional()
     .describe('The initial cluster token, from which the ids of the restored cluster are derived.'),
   members: z.array(memberSchema).optional().describe('The members that are restored or replaced.'),
-  keptPasswords: z.array(z.string()).optional().describe('The users who keep the passwords of the Secrets.'),
+  keptPasswords: z.array(z.string()).optional().describe('The etcd users who keep the passwords from their Secrets.'),
   locksOut: z
     .boolean()
     .optional()
@@ -405,7 +408,9 @@ const planSchema = z.object({
         neededBytes: countSchema
           .optional()
           .describe("The free disk space needed for the new data and etcd's WAL. Absent if unknown."),
-        capacityBytes: countSchema.optional().describe('The capacity that the claim reports. Absent if unknown.'),
+        capacityBytes: countSchema
+          .optional()
+          .describe('The capacity that the PersistentVolumeClaim reports. Absent if unknown.'),
       }),
     )
     .optional()
@@ -446,7 +451,7 @@ const statusSchema = z.object({
   joining: z
     .object({
       memberId: z.string().describe('The id of the member, in hexadecimal.'),
-      clusterId: z.string().describe('The id of its cluster.'),
+      clusterId: z.string().describe('The id of the cluster that the member joins.'),
     })
     .optional()
     .describe('The member that a replacement has added.'),

@@ -241,7 +241,7 @@ async function fill(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
   if (set.spec.replicas !== 0 || (await podsOf(run, set).existing()).length > 0) {
     throw new TaskFailure(
-      `${set.metadata.name} was scaled up during the restore. Pause the controller that manages it, and create another task.`,
+      `${set.metadata.name} was scaled up during the restore. Pause the controller that manages the StatefulSet, and create another task.`,
     );
   }
   const jobs = await new VolumeJobs(run).ensure('fill', set);
@@ -254,7 +254,8 @@ async function fill(run: TaskRun): Promise<number> {
 async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {
-    const state = 'The StatefulSet was deleted. Some of its volumes may hold the restored data, and others the old.';
+    const state =
+      'The StatefulSet was deleted. Some of its volumes may hold the restored data, and others the old data.';
     return await run.finish('Failed', `${state} ${describeUndo(run)}`);
   }
   const pods = await podsOf(run, set).stop();

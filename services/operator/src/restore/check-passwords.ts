@@ -109,7 +109,7 @@ export function judgePasswords(
         ]
       : [
           `The restored state has no user ${absent} with a password.`,
-          `Set one of its users in ${namedIn}, or choose a later point in time.`,
+          `Set a user of the restored state in ${namedIn}, or choose a later point in time.`,
         ];
   const locksOut = absent === '';
   if (keepPassword === false) {
@@ -117,7 +117,7 @@ export function judgePasswords(
   }
   const isRefused = keepPassword === true;
   const outcome = isRefused
-    ? 'Without that change, the task will fail when it is approved.'
+    ? 'Otherwise, the task will fail when it is approved.'
     : 'If you approve this task instead, correct the credentials while etcd is stopped.';
   const lockout = `${cause} ${remedy}`;
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };

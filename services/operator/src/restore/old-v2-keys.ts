@@ -20,5 +20,5 @@ export function describeV2Keys({ v2Keys, members }: Pick<TaskPlan, 'v2Keys' | 'm
     dataDir: posix.join(data.path, aside),
     walDir: wal && posix.join(wal.path, aside),
   });
-  return [`${text} Run that in a pod that mounts ${data.claim} as etcd does.`];
+  return [`${text} Run that command in a pod that mounts ${data.claim} in the same way as etcd does.`];
 }

@@ -115,7 +115,10 @@ test.for<[string, StatefulSet, object?]>([
   ],
   ['a PersistentVolumeClaim of its own', withSharedClaim(2)],
   ['would delete its volumes', setOf(PLAIN, { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })],
-  ['by a snapshot of its own', setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] })],
+  [
+    "with one of the chart's own snapshots",
+    setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] }),
+  ],
   [
     'a partition holds back its rollout',
     {

@@ -57,7 +57,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   // libetcd.sh).
   if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
     throw new TaskFailure(
-      `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data by a snapshot of its own. Set disasterRecovery.enabled=false in its chart first.`,
+      `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data with one of the chart's own snapshots. Set disasterRecovery.enabled=false in its chart first.`,
     );
   }
   const hasUnreadSettings = flags.hasConfigFile || container.envFrom !== undefined;
@@ -68,7 +68,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
     warnings: [
       ...(hasUnreadSettings
         ? [
-            'etcd has settings in a configuration file or in envFrom, which the operator did not read. Check the members in this plan.',
+            'etcd has settings in a configuration file or in envFrom, which the operator did not read. Check that the members in this plan are correct.',
           ]
         : []),
       ...(container.lifecycle?.preStop === undefined ? [] : [PRE_STOP_WARNING]),

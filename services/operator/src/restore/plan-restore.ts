@@ -159,11 +159,11 @@ async function planTarget(run: TaskRun, found: Target) {
     );
   }
   const warnings = [
-    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. Its current state is not pinned, and its clients must be restarted.`,
+    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. The current state of ${name} is not pinned, and its clients must be restarted.`,
   ];
   if (await lacksCertificates(run, found)) {
     warnings.push(
-      `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless it accepts the certificates of the backup ${backupName}.`,
+      `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless ${name} accepts the certificates of the backup ${backupName}.`,
     );
   }
   return { target, sentence: `The StatefulSet is NOT the etcd of the backup ${backupName}.`, warnings };

@@ -104,7 +104,7 @@ export function describeTightRoom(run: TaskRun): string[] {
   const { freeBytes = Infinity } = run.status.result ?? {};
   if (freeBytes >= LOG_GROWTH_BYTES) return [];
   return [
-    `A volume has only about ${formatBytes(freeBytes)} left, and etcd's log will grow by ${formatBytes(LOG_GROWTH_BYTES)} or more. Enlarge it soon, or remove the old data: ${removalCommand(run)}.`,
+    `A volume has only about ${formatBytes(freeBytes)} left, and etcd's log will grow by ${formatBytes(LOG_GROWTH_BYTES)} or more. Enlarge the volume soon, or remove the old data: ${removalCommand(run)}.`,
   ];
 }
 
@@ -146,7 +146,9 @@ function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly 
     oldBytes !== 0 &&
       `Or remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left there: ${removalCommand(run)}.`,
     podName !== undefined &&
-      `Or give up this member's data for an empty volume: \`${kubectl} delete ${claimsOf(run.status.plan!.members![0]!)
+      `Or discard this member's data, and continue with an empty volume: \`${kubectl} delete ${claimsOf(
+        run.status.plan!.members![0]!,
+      )
         .map((claim) => `pvc/${claim}`)
         .join(' ')} pod/${podName}\`.`,
     'Then create this task again.',

@@ -107,7 +107,7 @@ async function submitAndPoll(
   const id = run.task.metadata.uid;
   const job = run.status.phase === 'Running' ? await fetchJob(run, id) : undefined;
   if (run.cancellation !== undefined && job?.state !== 'done') {
-    throw new TaskFailure(`${run.cancellation} The services may still complete its work.`);
+    throw new TaskFailure(`${run.cancellation} The services may still complete the work that the task requested.`);
   }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);

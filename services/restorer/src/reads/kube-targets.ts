@@ -33,11 +33,11 @@ export async function findKubeconfig(name: string, cluster: string, directory: s
   const wanted = join(credentialsFolder(cluster, directory ?? '$ETCD_OPS_UNDELETE_AUTH_DIR'), name + SUFFIX);
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The restorers have no Kubernetes target "${name}" for ${cluster}. Configured targets: ${known || 'none'}`,
+      en: `The restorer service has no kubeconfig for the Kubernetes target "${name}" of the cluster ${cluster}. Configured targets: ${known || 'none'}`,
       zh: `restorer 没有为 ${cluster} 配置名为 "${name}" 的 Kubernetes 目标；已有：${known || '无'}`,
     },
     remedy: {
-      en: `Save the target's kubeconfig as ${wanted} on the restorers.`,
+      en: `Save the kubeconfig of that Kubernetes API server as ${wanted} on each host that runs the restorer service.`,
       zh: `请把它的 kubeconfig 放到各 restorer 的 ${wanted}。`,
     },
   });

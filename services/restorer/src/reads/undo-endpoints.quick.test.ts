@@ -35,7 +35,7 @@ test('a restorer writes only an approved plan, and reports all of its outcome', 
   const request = { prefix: '/app/' };
   const outdated = await planUndelete(request, context);
   await expect(applyUndelete({ ...outdated, request: { ...request, kubeTarget: 'other' } }, context)).rejects.toThrow(
-    'no Kubernetes target',
+    'no kubeconfig for the Kubernetes target',
   );
   await set('/app/b', 'theirs');
   expect(isPlanOutdated(await orError(() => applyUndelete(outdated, context)))).toBe(true);

@@ -23,7 +23,9 @@ const FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
-  notes: ['This command only lists the clusters. In other requests, specify one of them in the field cluster.'],
+  notes: [
+    'This command only lists the clusters. In other requests, specify one of these clusters in the field cluster.',
+  ],
 };
 
 /**

@@ -58,7 +58,10 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
     }
     case 'pin':
       if (!isWhole || 'release' in same.fields) return [];
-      return [same, changed(same, { reason: 'Pinned by hand' }, 'A reason was added, which you can change.')];
+      return [
+        same,
+        changed(same, { reason: 'Pinned by hand' }, 'A reason for the pin was added. You can change its text.'),
+      ];
     case 'get':
       return [
         isWhole

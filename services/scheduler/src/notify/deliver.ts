@@ -46,11 +46,11 @@ async function run(
   });
   child.on('error', (error) => {
     const isMissing = 'code' in error && error.code === 'ENOENT';
-    ended.reject(new DeliveryError(`The command failed: ${reasonOf(error)}`, !isMissing));
+    ended.reject(new DeliveryError(`The notification command failed: ${reasonOf(error)}`, !isMissing));
   });
   child.on('close', (code, signalName) => {
     if (code === 0) ended.resolve();
-    else ended.reject(new DeliveryError(`The command exited with ${code ?? signalName}`, true));
+    else ended.reject(new DeliveryError(`The notification command exited with ${code ?? signalName}`, true));
   });
   // It is not an error if the program does not read its input.
   child.stdin.on('error', () => undefined);

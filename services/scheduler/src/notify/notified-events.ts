@@ -99,7 +99,7 @@ function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
   const { id, at, timeline, isLastOfHour = false } = deletion;
   const { en, zh } = heading(cluster, at);
   const last = {
-    en: `${en} The hourly limit of alarms has been reached. Run \`etcd-ops deleted\` to see further deletions.`,
+    en: `${en} The hourly limit of deletion alarms has been reached. Run \`etcd-ops deleted\` to see further deletions.`,
     zh: `${zh}本小时的告警数已达上限，之后的删除请查看 \`etcd-ops deleted\`。`,
   };
   return {

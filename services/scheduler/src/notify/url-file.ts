@@ -12,7 +12,7 @@ export class AmbiguousUrlError extends EtcdOpsError {
         zh: `${path} 第 ${line} 行有 URL 之外的内容`,
       },
       remedy: {
-        en: 'Keep one URL on one line, and begin comments with #. A secret belongs in --notify-secret-file.',
+        en: 'Keep one URL on one line, and begin comments with #. Put a signing secret into the file that --notify-secret-file names.',
         zh: '请只保留一个 URL 并写在一行内，注释以 # 开头。密钥应放在 --notify-secret-file 中。',
       },
     });

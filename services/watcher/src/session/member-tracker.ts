@@ -160,7 +160,7 @@ export function divergedError(endpoints: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('PROOF_FAILED', {
     message: `The data at ${endpoints.join(', ')} differs from the data of the majority of members`,
     remedy: (say) => ({
-      en: `Backups continue from the majority. Run ${say.command('status')} to see how to repair the cluster.`,
+      en: `Backups continue from the members in the majority. Run ${say.command('status')} to see how to repair the cluster.`,
       zh: `备份会继续从多数成员获取。请运行 ${say.command('status')} 查看如何修复集群。`,
     }),
   });

@@ -200,7 +200,7 @@ test('a backup that is declared after the approval keeps etcd from being replace
   const scene = new Scene();
   await scene.until('Probe');
   scene.own = { name: 'shop_main', bucket: 'staging' };
-  expect((await scene.until('Stop')).message).toMatch(/Set it in backupName.*has not stopped etcd/);
+  expect((await scene.until('Stop')).message).toMatch(/Set that EtcdBackup in backupName.*has not stopped etcd/);
 });
 
 test.for([

@@ -36,7 +36,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   const etcd = `the etcd of the backup ${backupName}, which is at ${own.endpoints.join(', ')}`;
   if (target === 'OtherCluster') {
     throw new TaskFailure(
-      `The StatefulSet ${name} is not ${etcd}. With restore.source, backupName names the EtcdBackup of the StatefulSet itself. Leave it out if there is none.`,
+      `The StatefulSet ${name} is not ${etcd}. With restore.source, backupName names the EtcdBackup of the StatefulSet itself. Leave out backupName if the StatefulSet has no EtcdBackup.`,
     );
   }
   const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
@@ -67,7 +67,7 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
   const backup = own && backupOfCluster(own)?.name;
   if (own !== undefined && !isSource(run, own)) {
     throw new TaskFailure(
-      `${name} has the EtcdBackup ${backup}. Set it in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If its store is lost, suspend the EtcdBackup instead.`,
+      `${name} has the EtcdBackup ${backup}. Set that EtcdBackup in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If the store of that EtcdBackup is lost, suspend the EtcdBackup instead.`,
     );
   }
   if (etcd?.tls === undefined && usesTls(run, found)) {
@@ -84,7 +84,7 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
 }
 
 function describeWriter(backup: string): string {
-  return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as the source. Delete that EtcdBackup if this is a recovery drill. It pins nothing for this task, so the current data will remain only on the volumes.`;
+  return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as the source. Delete that EtcdBackup if this is a recovery drill. Nothing is pinned for this task, so the current data will remain only on the volumes.`;
 }
 
 /**
