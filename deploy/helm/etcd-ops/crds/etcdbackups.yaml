@@ -190,8 +190,8 @@ spec:
                           required:
                             - secretName
                       x-kubernetes-validations:
-                        - rule: cert and key must be set together
-                          message: cert and key belong together
+                        - rule: has(self.cert) == has(self.key)
+                          message: cert and key must be set together
                     auth:
                       description: An etcd user with permission to read all keys.
                       type: object
@@ -263,7 +263,7 @@ spec:
                       message: set either service or endpoints
                   description: The etcd to back up.
                 store:
-                  description: "The EtcdStore for the backups. Default: the EtcdStore `default` in the operator's namespace. Once backups exist, a change must be confirmed with the annotation etcd-ops.io/new-store."
+                  description: "The EtcdStore for the backups. Default: the EtcdStore `default` in the operator's namespace. Once backups exist, changing the store must be confirmed with the annotation etcd-ops.io/new-store."
                   type: object
                   properties:
                     name:
@@ -486,26 +486,26 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
-                      description: The timeline of the range. A new timeline begins when the history of etcd diverges, for example after a restore.
+                      description: The timeline of the restorable range. A new timeline begins when the history of etcd diverges, for example after a restore.
                       format: int64
                     fromRevision:
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
-                      description: The oldest revision.
+                      description: The oldest restorable revision.
                       format: int64
                     toRevision:
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
-                      description: The newest revision.
+                      description: The newest restorable revision.
                       format: int64
                     fromTime:
-                      description: The time of the oldest revision.
+                      description: The time of the oldest restorable revision.
                       type: string
                       format: date-time
                     toTime:
-                      description: The time of the newest revision.
+                      description: The time of the newest restorable revision.
                       type: string
                       format: date-time
                   required:

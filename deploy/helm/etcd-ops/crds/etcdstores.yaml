@@ -170,10 +170,10 @@ spec:
                 - bucket
                 - credentials
               x-kubernetes-validations:
-                - rule: forcePathStyle is allowed only with the provider S3
-                  message: forcePathStyle is a setting of S3
-                - rule: account is allowed only with the provider ABS
-                  message: account is a setting of ABS
+                - rule: "!has(self.forcePathStyle) || self.provider == 'S3'"
+                  message: forcePathStyle is allowed only with the provider S3
+                - rule: "!has(self.account) || self.provider == 'ABS'"
+                  message: account is allowed only with the provider ABS
               description: The desired state.
             status:
               type: object

@@ -630,8 +630,8 @@ spec:
                               required:
                                 - secretName
                           x-kubernetes-validations:
-                            - rule: cert and key must be set together
-                              message: cert and key belong together
+                            - rule: has(self.cert) == has(self.key)
+                              message: cert and key must be set together
                         auth:
                           description: A user of the restored state with the role `root`.
                           type: object
@@ -711,7 +711,7 @@ spec:
                       description: Allows replacing the data of a StatefulSet that is not the etcd cluster from which the backup is taken.
                       type: boolean
                     keepPassword:
-                      description: "If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. Default: like false, but the summary of the plan warns if the passwords differ."
+                      description: If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. By default, they also get the passwords of the restored state, and the summary of the plan warns if those differ from the Secrets.
                       type: boolean
                     jobs:
                       description: The resources and scheduling of the Jobs that write to the volumes.
@@ -898,7 +898,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                           message: write the name or the id of a pin, as in status.result.pin of a task
-                      description: The pin that is shown in the status of the EtcdBackup.
+                      description: The pin to release, as shown in the status of the EtcdBackup.
                   required:
                     - pin
                 removeOldData:
@@ -1114,17 +1114,17 @@ spec:
                       items:
                         type: string
                     warnings:
-                      description: What to consider before the approval.
+                      description: Warnings to consider before approving the plan.
                       type: array
                       items:
                         type: string
                     pauseFirst:
-                      description: What must be paused before the approval.
+                      description: The controllers that must be paused before the plan is approved.
                       type: array
                       items:
                         type: string
                     confirmation:
-                      description: Identifies the plan for the restorer.
+                      description: A token by which the restorer service recognises this plan.
                       type: string
                     target:
                       description: Whether the StatefulSet is the etcd that the backup is taken from.
@@ -1205,7 +1205,7 @@ spec:
                           - peerUrls
                           - data
                     keptPasswords:
-                      description: The users who keep the passwords of the Secrets.
+                      description: The etcd users who keep the passwords from their Secrets.
                       type: array
                       items:
                         type: string
@@ -1264,7 +1264,7 @@ spec:
                             maximum: 9007199254740991
                             format: int64
                           capacityBytes:
-                            description: The capacity that the claim reports. Absent if unknown.
+                            description: The capacity that the PersistentVolumeClaim reports. Absent if unknown.
                             type: integer
                             minimum: 0
                             maximum: 9007199254740991
@@ -1334,7 +1334,7 @@ spec:
                       description: The id of the member, in hexadecimal.
                     clusterId:
                       type: string
-                      description: The id of its cluster.
+                      description: The id of the cluster that the member joins.
                   required:
                     - memberId
                     - clusterId

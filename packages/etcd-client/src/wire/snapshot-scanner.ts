@@ -74,8 +74,9 @@ export class SnapshotScanner {
   #byte(byte: number): void {
     switch (this.#step) {
       case 'flag':
-        if (byte !== 0)
+        if (byte !== 0) {
           throw malformed(byte === 1 ? 'it is compressed' : `${byte} is not a valid gRPC compression flag`);
+        }
         this.#expect('messageLength');
         return;
       case 'messageLength':

@@ -31,8 +31,9 @@ export interface DecodedFields {
 export function decodeFields(given: { apiVersion: string; kind: string; message: Uint8Array }): DecodedFields {
   const { apiVersion, kind, message } = given;
   const type = messageOfKind(apiVersion, kind);
-  if (type === undefined)
+  if (type === undefined) {
     throw new Error(`the fields of ${apiVersion} ${kind} are not known to this version of etcd-ops`);
+  }
   const decoding: Decoding = { fields: 0, unknownFields: [] };
   const object = decodeMessage(message, type, { decoding, depth: 0, path: '' });
   return { object: { apiVersion, kind, ...object }, unknownFields: decoding.unknownFields };

@@ -137,8 +137,9 @@ function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
   }
   if (body.readUInt32LE(8) !== VERSION) throw damaged(`its version ${body.readUInt32LE(8)} is unknown`);
   const end = HEADER_BYTES + body.readUInt32LE(12);
-  if (end > body.length || (body.length - end) % CREATION_BYTES !== 0)
+  if (end > body.length || (body.length - end) % CREATION_BYTES !== 0) {
     throw damaged('the lengths in its header do not match its size');
+  }
   const { timeline, first, last, registries, tombstones, writes, times } = documentOf(body.subarray(HEADER_BYTES, end));
   if (timeline !== name.timeline || first !== name.first || last !== name.last) {
     throw damaged('its content belongs to another object name');

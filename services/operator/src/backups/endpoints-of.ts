@@ -61,8 +61,9 @@ async function checkHost(host: string, namespace: string, rules: EndpointRules):
   const labels = host.split('.');
   const last = labels.at(-1)!;
   const remedy = `Write <service>.${namespace}.svc, or end an external host name with a dot.`;
-  if (!isAddress && labels.length <= 2)
+  if (!isAddress && labels.length <= 2) {
     throw refuse(`is a short name, which the services would resolve from their own namespace. ${remedy}`);
+  }
   const mayBeCompleted = !isAddress && !isService && last !== '' && labels.length <= COMPLETED_LABELS_MAX;
   if (mayBeCompleted && last !== namespace && (await rules.hasNamespace(last))) {
     throw refuse(`would be looked up in the namespace ${last}. ${remedy}`);

@@ -22,8 +22,9 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
       else folders.push({ pod, name, bytes });
     }
     if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data, only these folders of old data.`);
-    if (unlisted > 0)
+    if (unlisted > 0) {
       warnings.push(`${pod} has ${unlisted} more folders of old data. Create another task to remove them.`);
+    }
   }
   const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
   if (unread.length > 0) {

@@ -61,7 +61,7 @@ const tlsSchema = z
       .describe('The client certificate, if it is not in the Secret `secretName`.'),
     key: secretValueSchema('tls.key').optional().describe('The private key of the client certificate.'),
   })
-  .meta(rules(['cert and key must be set together', 'cert and key belong together']));
+  .meta(rules(['has(self.cert) == has(self.key)', 'cert and key must be set together']));
 
 export const etcdSchema = z
   .object({

@@ -93,8 +93,8 @@ const specSchema = z
   })
   .meta(
     rules(
-      ['forcePathStyle is allowed only with the provider S3', 'forcePathStyle is a setting of S3'],
-      ['account is allowed only with the provider ABS', 'account is a setting of ABS'],
+      ["!has(self.forcePathStyle) || self.provider == 'S3'", 'forcePathStyle is allowed only with the provider S3'],
+      ["!has(self.account) || self.provider == 'ABS'", 'account is allowed only with the provider ABS'],
     ),
   );
 

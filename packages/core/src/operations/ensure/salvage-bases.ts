@@ -66,8 +66,9 @@ export async function openBase(
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
   if (match.kind === 'contradicts') throw refuse(`it does not contain what entry ${match.index} of the log wrote`);
-  if (isBackup && match.kind === 'unconfirmed')
+  if (isBackup && match.kind === 'unconfirmed') {
     throw refuse('the log does not contain the entry that wrote the last revision of this backup');
+  }
   return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
 }
 

@@ -21,8 +21,9 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
   source.on('error', (error) => archive.destroy(error)).pipe(archive);
   source.on('data', ({ length }: Buffer) => {
     overhead += length;
-    if (overhead > OVERHEAD_BYTES_MAX)
+    if (overhead > OVERHEAD_BYTES_MAX) {
       source.destroy(new Error('The headers and padding of the archive take more than 128 MiB'));
+    }
   });
   const rethrowAsDamage = (cause: unknown): never => {
     if (isEtcdOpsError(cause) || (cause instanceof Error && 'syscall' in cause)) throw cause;

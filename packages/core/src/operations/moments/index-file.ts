@@ -62,8 +62,9 @@ export class IndexFile implements Disposable {
     this.#path = path;
     this.#descriptor = descriptor;
     this.#fileBytes = fstatSync(descriptor).size;
-    if (this.#fileBytes < HEADER_BYTES)
+    if (this.#fileBytes < HEADER_BYTES) {
       throw indexDamaged(path, `it has only ${this.#fileBytes} bytes, which is too short for its header`);
+    }
     const header = this.#bytes(0, HEADER_BYTES);
     const [keys, rows, records, , end] = [0, 1, 2, 3, 4].map((at) => header.readDoubleLE(INDEX_MAGIC.length + at * 8));
     if (!header.subarray(0, INDEX_MAGIC.length).equals(INDEX_MAGIC) || end !== this.#fileBytes) {
