@@ -81,7 +81,7 @@ describe('the status of a fleet', skipFor(missingServers()), () => {
     start('restorer');
     await using next = await connectBus({ url, name: 'test', ...PATIENT });
     await eventually(() => askFleetPage(next, PAGE));
-    expect(await status()).toContain('line 3: CHANGE-ME');
+    expect(await status()).toContain('line 3: the placeholder CHANGE-ME');
     expect(await apply(['prod'])).toBe(0);
     const forgotten = async () => (await askFleetPage(next, PAGE)).lastApply?.forgotten ?? false;
     expect(await eventually(forgotten)).toEqual(['billing']);

@@ -13,9 +13,9 @@ const NOT_OF_A_LONE_MEMBER = /\betcdops_cluster_(?:members_differ|certificate_ex
 /** Panels that are empty in such a fleet although their series exist; each with the reason. */
 const EMPTY_WHILE_WELL: Readonly<Record<string, string>> = {
   'etcd-ops: cluster: Blocked by defragmentation': 'no member was defragmented',
-  'etcd-ops: fleet: Attempts that failed': 'none failed',
-  'etcd-ops: fleet: Histories begun within a day': 'the first one is neither a gap nor a fork',
-  'etcd-ops: fleet: Failed proofs': 'none failed',
+  'etcd-ops: fleet: Failed task attempts': 'none failed',
+  'etcd-ops: fleet: Gaps and diverged histories in the last day': 'the first one is neither a gap nor a fork',
+  'etcd-ops: fleet: Failed verifications': 'none failed',
 };
 
 interface Target {

@@ -70,6 +70,6 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
     const lease = new SenderLease(bus);
     await lease.contend();
     expect(lease.term).toBeDefined();
-    await expect(observed(bus)).rejects.toThrow('permissions');
+    await expect(observed(bus)).rejects.toThrow('missing a permission');
   });
 });

@@ -191,7 +191,7 @@ export const CHANGES: OrdinaryChange[] = [
     make: (host) => host.edit({ 'point-in-time-window': '3d' }),
     inForce: shows({ retention: { pointInTimeWindowMs: 3 * DAY_MS } }),
     problems: [WEAKENED],
-    sent: [/^settings-weakened open: .*Previous: .* of 30d\. New: .* of 3d\./],
+    sent: [/^settings-weakened open: .*Previous: .* of the last 30d\. New: .* of the last 3d\./],
   },
   {
     name: 'its confirmation',
