@@ -51,14 +51,14 @@ test('the second run of a command compiles nothing, and a damaged cache only cos
     const options = { encoding: 'utf8', env: { ...process.env, NODE_COMPILE_CACHE: cache } } as const;
     return spawnSync(process.execPath, [join(home, 'lib', 'main.js'), ...args], options);
   };
-  // A failed run calls only some of the functions: the next one writes the cache again.
+  // A failed run calls only some of the functions, so the next run writes the code cache again.
   const completion = join(cache, 'etcd-ops', basename(home), 'completion');
   expect(start('completion', 'none').status).toBe(2);
   expect(openCodePack(completion)?.isPartial).toBe(true);
   const failedNames = openCodePack(completion)!.names;
   expect(start('completion', 'bash').status).toBe(0);
   expect(openCodePack(completion)?.isPartial).toBe(false);
-  // The chunks that only the failed run has loaded stay.
+  // The cache keeps the chunks that only the failed run has loaded.
   expect(openCodePack(completion)?.names).toEqual(expect.arrayContaining([...failedNames]));
 
   const version = (): void => {
@@ -79,7 +79,7 @@ test('the second run of a command compiles nothing, and a damaged cache only cos
     version();
     expect(openCodePack(kept)?.names).toEqual(names);
   }
-  // The cache of another version is not run.
+  // A cache that was written for another version of the code is not used.
   writeFileSync(kept, whole.toString('latin1').replaceAll('function start(', 'function other('), 'latin1');
   version();
   expect(openCodePack(kept)?.read('./start.js')?.source).toContain('function start(');
@@ -106,7 +106,7 @@ test('worker threads are where the program looks for them', () => {
   const threads = texts.flatMap((text) => [...text.matchAll(/new URL\(`\.\/([\w-]+)\$\{/g)]);
   expect(new Set(threads.map(([, name]) => name))).toEqual(new Set(['copy-thread', 'scan-thread', 'sha256-worker']));
   for (const [, name] of threads) expect(existsSync(join(home, 'lib', `${name}.js`))).toBe(true);
-  // A worker whose file is given in another form would not be found.
+  // The bundled program would not find a worker file whose path is written in any other form.
   expect(
     texts.flatMap((text) => [...text.matchAll(/new (?:threads\.)?Worker\(([^,)]+)/g)].map(([, what]) => what)),
   ).toEqual(expect.not.arrayContaining([expect.stringContaining('.ts')]));

@@ -16,14 +16,16 @@ const ENTRIES = {
   'sha256-worker': 'packages/core/src/operations/compact/sha256-worker.ts',
 };
 
-/** The core loads the vendor's SDK with `createRequire`, which no bundler follows. In the bundle it is a `require` that is followed. */
+/**
+ * The core package loads Alibaba's OSS SDK with `createRequire`, which bundlers do not follow. The build replaces that call with `require`.
+ */
 const OSS_SDK = {
   file: 'packages/core/src/storage/oss/oss-sdk.ts',
   written: `createRequire(import.meta.url)('ali-oss')`,
   followed: `require('ali-oss')`,
 };
 
-/** Modules that every command loads, with the definitions that the list of commands imports: in one file instead of a hundred. */
+/** Matches the modules that every command loads, including the command definitions. They are bundled into one file instead of a hundred. */
 const BASE =
   /\/packages\/(?:cli\/src\/(?:options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|commands\/command-list)|core\/src\/(?:storage\/providers\/providers|operations\/retention\/policy)|texts\/src\/parse\/(?:values|endpoints|paths|places|old-places|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
 
@@ -34,13 +36,13 @@ const KEPT = 5;
 const ETCD3_PROTO = 'packages/cli/node_modules/etcd3/proto';
 
 /**
- * Bundles all sources and libraries into the few files that a command loads. It starts in half the time and needs 30 MB less than with
- * six hundred modules (docs/internals/DESIGN.md).
+ * Bundles all sources and libraries into a few files. A command then starts in half the time, and needs 30 MB less memory, than when it
+ * loads six hundred modules (docs/internals/DESIGN.md).
  *
- * The files are in `<directory>/<name>/lib`, where the name is a hash of their contents: a process that still runs from an older bundle
- * finds the chunks that it has not loaded yet.
+ * The files are written to `<directory>/<name>/lib`, where the name is a hash of their contents. A process that still runs from an older
+ * bundle can therefore find the chunks that it has not loaded yet.
  *
- * @returns the name.
+ * @returns the name of the bundle.
  */
 export async function bundleProgram(directory: string): Promise<string> {
   const files = await bundledFiles();
@@ -56,14 +58,15 @@ async function bundledFiles(): Promise<Map<string, string>> {
     cwd: ROOT,
     input: ENTRIES,
     platform: 'node',
-    // urllib loads proxy-agent only for a proxy of its own, which etcd-ops never sets. Azure's SDK loads Arrow only for lists in that format.
+    // Leave out two unused libraries. urllib loads proxy-agent only for its own proxy option, which etcd-ops never sets. Azure's SDK loads
+    // Arrow only for listings in Arrow format.
     external: [/^node:/, 'apache-arrow', 'proxy-agent'],
     plugins: [{ name: 'oss-sdk', transform: withOssSdk }, separateLazyIndexes()],
-    // It does not matter here when one module imports another dynamically and a third one imports it statically.
+    // Disable the warning about a module that is imported both dynamically and statically, which is harmless here.
     checks: { ineffectiveDynamicImport: false },
   });
   const { output } = await bundle.generate({
-    // Only scripts can be loaded with a code cache of all their functions: see packages/cli/src/bundled.ts.
+    // Use CommonJS, because only scripts can be loaded with a code cache of all their functions (packages/cli/src/bundled.ts).
     format: 'cjs',
     strict: true,
     // `import()` in a script makes Node print a warning about an experimental loader.
@@ -71,7 +74,7 @@ async function bundledFiles(): Promise<Map<string, string>> {
     codeSplitting: { groups: [{ name: 'options', test: BASE }] },
     entryFileNames: 'lib/[name].js',
     chunkFileNames: 'lib/[name]-[hash].js',
-    // V8 keeps the source text in memory, with two bytes per character as soon as one character needs them.
+    // V8 keeps the source text in memory, and uses two bytes for every character if a single character needs two.
     charset: 'ascii',
     comments: { legal: true, annotation: false, jsdoc: false },
   });
@@ -88,8 +91,9 @@ async function bundledFiles(): Promise<Map<string, string>> {
 }
 
 /**
- * An index that is imported on demand becomes a chunk that needs all of its files, and every static import of that index would load them,
- * too. So `import()` gets a copy of the index, and static imports still take only the files that they use.
+ * Returns a plugin that gives `import()` its own copy of a package's index file. A dynamically imported index becomes a chunk that depends
+ * on all files of the package. Without the copy, every static import of that index would also load all those files, instead of only the
+ * files that it uses.
  */
 function separateLazyIndexes(): Plugin {
   const mark = '?lazy';
@@ -115,7 +119,7 @@ function withOssSdk(code: string, id: string): string | undefined {
 }
 
 function textOf(file: OutputChunk | OutputAsset): string {
-  // `charset` leaves comments as they are, and licences name people.
+  // Escape the remaining non-ASCII characters. `charset` does not change comments, and licence comments contain people's names.
   if (file.type === 'chunk') return file.code.replaceAll(/[^\0-\x7f]/g, escaped);
   return typeof file.source === 'string' ? file.source : Buffer.from(file.source).toString();
 }
@@ -131,7 +135,7 @@ function contentHash(files: ReadonlyMap<string, string>): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Unchanged files are not written, because a process may be running from them. */
+/** Writes a file unless it already has this content, because a process may be running from the existing file. */
 function writeIfNew(path: string, content: string): void {
   try {
     if (readFileSync(path, 'utf8') === content) return;

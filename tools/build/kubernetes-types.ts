@@ -28,8 +28,8 @@ interface Table {
   /** apiVersion -> kinds that are stored. */
   kinds: Record<string, string>;
   /**
-   * Name -> fields: number, shape (`*` list, `%` map), `^` inline, `?` left out of JSON when zero, `!` null in JSON when without entries, JSON
-   * name, type.
+   * The fields of each message, by message name. A field is written as its number, its shape (`*` list, `%` map), its flags, its JSON name
+   * and its type. The flags are `^` (inline), `?` (omitted from JSON when zero) and `!` (null in JSON when empty).
    */
   messages: Record<string, string>;
 }
@@ -40,7 +40,7 @@ interface GoPackage {
   messages: Map<string, ProtoField[]>;
   /** For each struct: field number to the field's JSON tag and whether it is a pointer. */
   tags: Map<string, Map<number, { json: string; pointer: boolean }>>;
-  /** apiVersion, where the package registers kinds. */
+  /** The apiVersion, if the package registers any kinds. */
   apiVersion: string | undefined;
   kinds: string[];
 }
@@ -94,7 +94,7 @@ function readTags(go: string): GoPackage['tags'] {
   return structs;
 }
 
-/** `k8s.io.api.core.v1.Pod` -> `core.v1.Pod`; a type of the package at hand -> `.Pod`. */
+/** Shortens a type name: `k8s.io.api.core.v1.Pod` becomes `core.v1.Pod`, or `.Pod` if the type is in the package `own`. */
 function shorten(type: string, own: string): string {
   const full = type.startsWith('.') ? type.slice(1) : `${own}.${type}`;
   if (full.slice(0, full.lastIndexOf('.')) === own) return full.slice(own.length);

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Brings what a command needs into the checkout. Sourced, with $root set, by bin/etcd-ops, bin/test and .ci/run;
-# needs sh, tar and npm (Node 18 or newer). No root.
+# Fetches the dependencies of a command into the checkout. bin/etcd-ops, bin/test and .ci/run source this file with $root set. It needs sh,
+# tar and npm (Node 18 or newer), but not root.
 #
-# Nothing is installed: Node, pnpm and the server binaries are unpacked into .tools/, libraries into node_modules/.
-# Each step asks a stamp first, without a lock and almost without a fork. What is missing is fetched under the lock into
-# a *.part.<pid> folder and renamed into place, so a run that was killed leaves nothing but a folder to sweep away.
+# Nothing is installed on the system. Node, pnpm and the server binaries are unpacked into .tools/, and libraries into node_modules/. Each
+# step first checks a stamp file, which needs no lock and almost no subprocess. A missing dependency is fetched, under the lock, into a
+# *.part.<pid> folder and then renamed. A killed run therefore leaves only that temporary folder behind.
 
 node_version=24.21.0
 pnpm_version=12.21.0
@@ -14,7 +14,7 @@ log=$tools/fetch.log
 
 say() { printf 'etcd-ops: %s\n' "$*" >&2; }
 
-# Ends with one sentence. 69 is EX_UNAVAILABLE of sysexits.h.
+# Prints a one-sentence error and exits with code 69, which is EX_UNAVAILABLE in sysexits.h.
 unavailable() {
   unlock
   say "$*"
@@ -43,8 +43,8 @@ has_stamp() {
   [ "$stamp" = "$2" ]
 }
 
-# The lock is an open file: children inherit it, so it outlives a killed shell for as long as its npm still writes.
-# Without flock(1) it is a symlink that names its owner, since a symlink is made whole or not at all.
+# Takes the download lock. The lock is an open file that child processes inherit, so it is held while npm still writes, even if the shell
+# was killed. Without flock(1), the lock is a symlink that names its owner, because a symlink is created atomically.
 lock() {
   if ! (mkdir -p "$tools/home" && [ -w "$tools" ] && : >>"$tools/lock" && : >>"$log") 2>/dev/null; then
     unavailable "${unwritable:-cannot write to $tools, where Node, pnpm and the servers are kept; run this once as the owner of the checkout, or make it writable}"
@@ -55,7 +55,7 @@ lock() {
   else
     lock_by_symlink
   fi
-  # Only a run that was killed leaves these behind. A straggler of it may still be writing: then the sweep is not complete.
+  # Delete the temporary folders of killed runs. Ignore errors, because a child process of such a run may still be writing there.
   rm -rf "$tools"/*.part.* 2>/dev/null || :
   : >"$log"
 }
@@ -68,7 +68,7 @@ lock_by_symlink() {
     [ "$lock_tries" -lt 1800 ] || unavailable "another run has held $tools/lock.owner for half an hour; stop that run, or remove $tools/lock.*, and run this again"
     lock_owner=$(readlink "$tools/lock.owner" 2>/dev/null) || continue
     if ! kill -0 "$lock_owner" 2>/dev/null && mkdir "$tools/lock.steal" 2>/dev/null; then
-      # The owner is dead. Only who made lock.steal may remove its link, and only if it is still the dead one's.
+      # The lock's owner is dead. Only the process that created lock.steal may remove the lock, and only if it still names the dead owner.
       [ "$(readlink "$tools/lock.owner" 2>/dev/null)" != "$lock_owner" ] || rm -f "$tools/lock.owner"
       rmdir "$tools/lock.steal"
     else
@@ -85,7 +85,7 @@ unlock() {
   fi
 }
 
-# The cause of the failure that the log holds and the remedy, as the end of a sentence.
+# Prints the cause of the failure in the log, and a remedy, worded as the end of a sentence.
 cause() {
   case $(cat "$log" 2>/dev/null) in
     *'has another checksum'*) echo "a download does not match its published checksum; see $log" ;;
@@ -100,7 +100,7 @@ cause() {
   esac
 }
 
-# Packages come from caches shared with the user's other projects; where there is no home to hold them, from .tools/home.
+# Runs a download command. It uses the package caches in the user's home directory, or in .tools/home if that directory is unusable.
 fetch_env() {
   if [ -w "${HOME:-/nonexistent}" ]; then "$@"; else HOME=$tools/home "$@"; fi >>"$log" 2>&1 </dev/null
 }
@@ -113,30 +113,30 @@ is_new_enough() {
   { [ "$major" -gt "$oldest_major" ] || { [ "$major" -eq "$oldest_major" ] && [ "${minor%%.*}" -ge "$oldest_minor" ]; }; } 2>/dev/null
 }
 
-# npm_unpack <package>...: into $part.
+# npm_unpack <package>...: unpacks npm packages into $part.
 npm_unpack() {
   fetch_env npm install --prefix "$part" --no-save --no-package-lock --no-audit --no-fund --ignore-scripts --no-update-notifier --loglevel=error \
     --fetch-retries=2 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=4000 "$@"
 }
 
-# Puts a link to the Node of PATH where ours would lie, if that one is new enough.
+# If the Node on PATH is new enough, links it at the path where the fetched Node would be.
 link_own_node() {
   [ -n "$pnpm_package" ] && is_new_enough node && npm_unpack "$pnpm_package" || return 1
   say "Node $node_version is not available here, so Node $found of PATH is used"
   mkdir -p "${part_node%/*}" && ln -sf "$("$(command -v node)" -p process.execPath)" "$part_node"
 }
 
-# npm does not have every version of Node for every platform.
+# Unpacks another version of Node, because npm does not have every version for every platform.
 unpack_other_node() {
   grep -q -E 'code (ETARGET|E404)' "$log" && npm_unpack "$node_package@^$oldest_major.$oldest_minor" ${pnpm_package:+"$pnpm_package"} &&
     is_new_enough "$part_node" && say "Node $node_version is not available here, so Node $found was fetched"
 }
 
-# A linked Node may have been uninstalled since.
+# Also checks the binary, because it may be a link to a Node that has since been uninstalled.
 has_node() { has_stamp "$tools/js/stamp" "$node_stamp" && [ -x "$node_dir/node" ]; }
 
-# Node and pnpm as plain npm packages of the platform: no install script runs, no shim, no corepack. An installed package
-# needs no pnpm, and empties $pnpm_version.
+# Fetches Node and pnpm as plain npm packages for this platform, without install scripts, shims or corepack. An installed etcd-ops package
+# does not need pnpm, and sets $pnpm_version to an empty string.
 ensure_node() {
   node_stamp="$node_package@$node_version${pnpm_version:+ pnpm@$pnpm_version}"
   ! has_node || return 0
@@ -165,8 +165,8 @@ manifests() {
   cd "$root" && cat pnpm-lock.yaml pnpm-workspace.yaml .pnpmfile.cjs package.json packages/*/package.json services/*/package.json tools/*/package.json test/package.json test/*/package.json bench/package.json 2>/dev/null | cksum
 }
 
-# ensure_libraries [<option>...]: libraries, as the lockfile names them. The stamp is in node_modules, so that it goes when they go.
-# With options of `pnpm install` only some are fetched, and no stamp is left.
+# ensure_libraries [<option>...]: installs the libraries in the lockfile. The stamp file is in node_modules, so it is deleted with them.
+# Options are passed to `pnpm install`. They select only some libraries, so no stamp is written in that case.
 ensure_libraries() {
   libraries_stamp="$platform $(manifests)"
   ! has_stamp "$root/node_modules/.etcd-ops-stamp" "$libraries_stamp" || return 0
@@ -184,15 +184,15 @@ ensure_libraries() {
   unlock
 }
 
-# Sets $main to the file that node runs: a bundle of the sources, rebuilt when a source is newer. Without write access, or when bundling
-# fails, the sources themselves.
+# Sets $main to the file that Node runs. This is a bundle of the sources, which is rebuilt when a source file is newer. If .tools is not
+# writable, or bundling fails, $main points to the sources instead.
 ensure_program() {
   ! has_bundle || return 0
   main=$root/packages/cli/src/main.ts
   [ -w "$tools" ] || return 0
   lock
   if ! has_bundle; then
-    # As old as the moment before the first source was read.
+    # Record the start time for the stamp, so that a source file that changes during bundling counts as newer than the bundle.
     mkdir -p "$tools/program" && : >"$tools/program/began"
     if bundle=$("$node_dir/node" "$root/tools/build/bundle.ts" "$tools/program" 2>>"$log"); then
       echo "$bundle" >"$tools/program/stamp.new"
@@ -207,7 +207,7 @@ ensure_program() {
   unlock
 }
 
-# Asks when inodes changed, not contents: a copy may bring its old date along.
+# True if the bundle is up to date. It compares ctime instead of mtime, because a copied file may keep its old mtime.
 has_bundle() {
   { read -r bundle <"$tools/program/stamp"; } 2>/dev/null || return 1
   [ -f "$tools/program/$bundle/lib/main.js" ] || return 1
@@ -219,7 +219,8 @@ has_bundle() {
 
 . "$root/tools/launch/servers.sh"
 
-# not_fetched <program> [<cause>]: bin/test goes on without the tests that need it, and judges that at its end. A drill has no such end.
+# not_fetched <program> [<cause>]: reports a failed download. bin/test records it, skips the tests that need the program, and evaluates the
+# failure in its summary. A drill has no such summary, so in strict mode it exits here.
 not_fetched() {
   set -- "$1" "${2:-$(cause)}"
   say "$1 could not be fetched for the tests: $2"
@@ -235,8 +236,9 @@ has_makers_server() { "$tools/servers/$1" --version 2>/dev/null | grep -q "[ v]$
 has_makers_servers() { has_makers_server etcd "$etcd_version" && has_makers_server nats-server "$nats_server_version"; }
 is_debian() { can_unpack_debian && host_release | grep -q '^debian '; }
 
-# One etcd and one nats-server for the quick tests: on Debian those of Debian 13, and elsewhere the makers' releases. What the machine has
-# or the demo has fetched only stands in for them. Without any, the other tests still run, and the summary fails.
+# Fetches one etcd and one nats-server for the quick tests: the packages of Debian 13 on Debian, and the upstream releases elsewhere.
+# Servers that are installed, or that the demo has fetched, are only a fallback. Without any servers, the other tests still run, but the run
+# fails.
 ensure_test_server() {
   ! has_trixie_servers || return 0
   lock
@@ -254,7 +256,8 @@ ensure_test_server() {
   unlock
 }
 
-# The versions that tests compare: 3.4 with nats-server 2.9, 3.5 with 2.10. Without them those tests are skipped, so this never ends the run.
+# Fetches the versions that tests compare: etcd 3.4 with nats-server 2.9, and etcd 3.5 with nats-server 2.10. If they cannot be fetched,
+# those tests are skipped and the run continues.
 ensure_test_servers() {
   for suite in bookworm trixie; do
     [ ! -x "$tools/deb/$suite/usr/bin/etcd" ] || continue
@@ -272,9 +275,10 @@ ensure_test_servers() {
   ensure_test_server
 }
 
-# Fetches Debian packages for the tests. Where they cannot be had, the tests that need them are skipped.
-#   $1  a command that succeeds once they are there
-#   $2  their name for people; the further arguments are those of fetch_packages after the release
+# Fetches Debian packages for the tests. If the packages are unavailable, the tests that need them are skipped.
+#   $1  a command that succeeds if the packages are already present
+#   $2  their name in messages
+# The remaining arguments are passed to fetch_packages, after <suite>.
 fetch_for_tests() {
   is_fetched=$1 fetched_title=$2
   shift 2
@@ -306,12 +310,12 @@ ensure_test_shells() {
   fetch_for_tests 'is_unpacked shells' 'zsh and fish' shells zsh zsh-common fish fish-common libpcre2-32-0
 }
 
-# BusyBox has the shell and the tools of the images in which Compose checks the health of its servers.
+# BusyBox provides the same shell and tools as the images in which the Compose health checks run.
 ensure_test_busybox() {
   fetch_for_tests 'is_unpacked busybox' BusyBox busybox busybox
 }
 
-# Chromium without a window, in which the pages of the console are tried; skipped like the rest where it cannot be had.
+# Fetches headless Chromium, for the tests of the console. Those tests are skipped if it is unavailable.
 ensure_test_browser() {
   ! { command -v chromium-headless-shell || command -v chromium; } >/dev/null 2>&1 || return 0
   with_libraries=1 fetch_for_tests 'is_unpacked chromium' Chromium chromium chromium-headless-shell fonts-dejavu-core

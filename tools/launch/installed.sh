@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# An installed package runs the program that it holds. Those for Linux bring their Node. That of npm takes the Node of PATH if it is new enough, and
-# otherwise fetches one as a checkout does. What is fetched goes to the user's cache. Sourced by bin/etcd-ops after tools/launch/bootstrap.sh.
+# Sets up an installed package to run its bundled program. The Linux packages include Node. The npm package uses the Node on PATH if it is
+# new enough, and otherwise downloads Node into the user's cache. Sourced by bin/etcd-ops after tools/launch/bootstrap.sh.
 
 tools=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/etcd-ops
 log=$tools/fetch.log
 
-# The packages for Linux bring their nats-server. A newer one of the system comes first: it may have written the changes
-# that wait in the state directory, and NATS does not promise that an older server reads the files of a newer one.
+# The Linux packages include nats-server, but a newer nats-server on the system is preferred. The newer server may have written the backlog
+# in the state directory, and NATS does not guarantee that an older server can read those files.
 if [ -d "$root/libexec" ]; then
   system_path=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin
   if other=$(PATH=$system_path && command -v nats-server) && is_newer_nats "$other" "$root/libexec/nats-server"; then

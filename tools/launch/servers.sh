@@ -1,18 +1,18 @@
 # shellcheck shell=sh
-# Finds etcd and nats-server, and fetches those that are missing or too old. Sourced by tools/launch/bootstrap.sh. The first source that has
-# them wins: the packages of the host's Debian or Ubuntu, the releases of their makers, and their Go modules where Go is installed.
+# Finds etcd and nats-server, and fetches them if they are missing or too old. Sourced by tools/launch/bootstrap.sh. The sources are tried
+# in this order: the host's Debian or Ubuntu packages, the upstream releases, and the Go modules if Go is installed.
 
 etcd_version=3.5.37
 nats_server_version=2.15.3
 
-# Ubuntu 22.04 has etcd 3.3.
+# True if the file is executable and is not an etcd older than 3.4. Ubuntu 22.04, for example, has etcd 3.3.
 is_usable() {
   [ -x "$1" ] || return 1
   [ "${1##*/}" != etcd ] || case $("$1" --version 2>/dev/null) in '' | *'etcd Version: 2.'* | *'etcd Version: 3.'[0-3].*) return 1 ;; esac
 }
 
-# has_server <program>...: are all on PATH or unpacked? The program itself looks in the same places; Debian installs nats-server in /usr/sbin,
-# which users rarely have on PATH.
+# has_server <program>...: true if all programs are on PATH or unpacked in .tools. etcd-ops searches the same locations. /usr/sbin is also
+# checked, because Debian installs nats-server there and users rarely have it on PATH.
 has_server() {
   for program; do
     [ "$program" != nats-server ] || [ ! -x /usr/sbin/nats-server ] || continue
@@ -23,7 +23,7 @@ has_server() {
   done
 }
 
-# is_newer_nats <program> <program>: true if both tell their version, and that of the first is higher.
+# is_newer_nats <program> <program>: true if both programs print a version, and the first version is higher.
 is_newer_nats() {
   ! { "$1" --version && "$2" --version; } 2>/dev/null </dev/null |
     sed -n 's/^nats-server: v\([0-9.]*\).*/\1/p' | sort -c -t . -k 1,1n -k 2,2n -k 3,3n 2>/dev/null
@@ -34,9 +34,9 @@ host_release() {
   (. /etc/os-release 2>/dev/null && echo "${ID:-} ${VERSION_CODENAME:-host}") || echo 'unknown host'
 }
 
-# fetch_packages <suite> <folder> <package>...: unpacks Debian's packages of a suite into .tools/deb/<folder>, without installing:
-# postinst would start the servers. A suite of Debian other than the host's is read from the same mirror. False, with the log,
-# when it fails. with_libraries=1 adds the packages that they depend on and this machine lacks.
+# fetch_packages <suite> <folder> <package>...: unpacks Debian packages into .tools/deb/<folder>. They are not installed, because their
+# postinst scripts would start the servers. A suite other than the host's is read from the host's mirror. On failure, it returns false and
+# the log has the cause. with_libraries=1 also fetches the dependencies that are missing on this machine.
 fetch_packages() {
   wanted_suite=$1 folder=$2
   shift 2
@@ -67,7 +67,7 @@ CONF
     echo "the sources of this ${host% *} name no mirror of Debian" >>"$log"
     return 1
   fi
-  # One broken third-party source makes an update fail that is good enough: the download decides.
+  # Ignore a failed update, which a single broken third-party source can cause. The download below fails if the lists are unusable.
   apt-get -qq -c "$part/apt.conf" update >>"$log" 2>&1 </dev/null || :
   if [ -n "${with_libraries:-}" ]; then
     # shellcheck disable=SC2046
@@ -82,12 +82,12 @@ CONF
   rm -rf "$part"
 }
 
-# fetch_servers <suite>: etcd and nats-server into .tools/deb/<suite>.
+# fetch_servers <suite>: unpacks etcd and nats-server into .tools/deb/<suite>.
 fetch_servers() { fetch_packages "$1" "$1" etcd-server etcd-client nats-server; }
 
 can_unpack_debian() { command -v apt-get >/dev/null 2>&1 && command -v dpkg-deb >/dev/null 2>&1; }
 
-# download <address of a release> <file>: into the working directory, if the file has the checksum that the release lists for it.
+# download <release URL> <file>: downloads the file into the working directory, and verifies it against the release's checksum list.
 download() {
   fetch_env env NODE_USE_ENV_PROXY=1 "$node_dir/node" --input-type=module --eval '
     import { hash } from "node:crypto";
@@ -109,7 +109,8 @@ download() {
     }' "$@"
 }
 
-# unpack_release <owner> <name> <version>: into bin/. Each archive holds one folder of its own name, and etcd publishes a zip for macOS.
+# unpack_release <owner> <name> <version>: downloads a GitHub release into bin/. Each archive contains one folder with the archive's name.
+# For macOS, etcd publishes a zip file.
 # Sources: scripts/build-binary and scripts/release.sh of etcd 3.5, and .goreleaser.yml of nats-server.
 unpack_release() {
   archive=$2-v$3-$(echo "$platform" | sed 's/x64$/amd64/') suffix=tar.gz unpack='tar -xozf'
@@ -119,9 +120,10 @@ unpack_release() {
     fetch_env $unpack "$archive.$suffix" && mv "$archive" bin
 }
 
-# go_build <name> <version>: runs build_<name> in an empty folder, where it leaves its programs in bin/. Go checks the sums of the modules.
+# go_build <name> <version>: runs build_<name> in an empty folder. That function writes its programs to bin/. Go verifies the module
+# checksums.
 go_build() {
-  # The toolchain at hand and no other, because a compiler is a large download.
+  # Use only the installed Go toolchain, because another toolchain is a large download.
   export GOTOOLCHAIN=local GOWORK=off GOFLAGS='-mod=mod -modcacherw -trimpath' CGO_ENABLED=0
   fetch_env go mod init "etcd-ops.invalid/$1" && "build_$(echo "$1" | tr - _)" "$2"
 }
@@ -140,7 +142,7 @@ build_nats_server() {
   fetch_env go build -ldflags='-s -w' -o bin/nats-server "$module"
 }
 
-# fetch_from_makers <owner> <name> <version>: the programs whose names begin with <name>, into .tools/servers.
+# fetch_from_makers <owner> <name> <version>: fetches the upstream programs whose names begin with <name> into .tools/servers.
 fetch_from_makers() (
   part=$tools/$2.part.$$
   mkdir -p "$part" "$tools/servers" && cd "$part" || exit
@@ -149,12 +151,13 @@ fetch_from_makers() (
     say "$2 $3 could not be downloaded; building it with Go (one time, some minutes) ..."
     go_build "$2" "$3" || exit
   fi
-  # The server comes last, so that a killed run leaves none without its clients.
+  # Move the server last, so that a killed run never leaves a server without its client programs.
   for file in bin/"$2"?* bin/"$2"; do [ ! -f "$file" ] || mv "$file" "$tools/servers" || exit; done
   rm -rf "$part"
 )
 
-# fetch_lacking <program>...: false, with the log, when one is still missing. The caller holds the lock.
+# fetch_lacking <program>...: fetches missing programs. If one is still missing, it returns false and the log has the cause. The caller
+# holds the lock.
 fetch_lacking() {
   host_suite=$(host_release)
   has_server "$@" || ! can_unpack_debian || fetch_servers "${host_suite#* }" || :
@@ -167,7 +170,8 @@ fetch_lacking() {
   has_server "$@"
 }
 
-# name_lacking <program>...: begins a sentence in $lacking with those that are nowhere, and ends one in $install with the packages that have them.
+# name_lacking <program>...: prepares an error message. It sets $lacking to the start of a sentence that names the missing programs, and
+# $install to the end of a sentence that names their packages.
 name_lacking() {
   lacking='' install='' are=is
   for wanted; do
@@ -182,7 +186,7 @@ name_lacking() {
   lacking="$lacking $are not on PATH" install="install $install"
 }
 
-# ensure_servers <program>...: for a command that starts these programs.
+# ensure_servers <program>...: makes sure that the servers are available, before a command starts them.
 ensure_servers() {
   ! has_server "$@" || return 0
   name_lacking "$@"

@@ -9,8 +9,9 @@ const WALL_READING = /^(?:(?:Date|[\w.#?]*[cC]lock)\??\.now|new Date\(\)\.(?:get
 const MEASURING = new Set(['-', '<', '<=', '>', '>=']);
 
 /**
- * Forbids adding to a reading of the wall clock, except within `new Date()`, and measuring between two readings. A comparison with a stored
- * time passes. Readings are followed through the variables and fields of one file, but not through the parameters of functions.
+ * Forbids deadlines and durations that are based on the wall clock. It reports adding to the current time, except inside `new Date()`, and
+ * measuring the time between two clock reads. Comparing with a stored time is allowed. The rule tracks clock values through the variables
+ * and fields of one file, but not through function parameters.
  */
 const noWallClockDeadline: Rule = {
   meta: {
@@ -21,7 +22,7 @@ const noWallClockDeadline: Rule = {
   },
   create(context) {
     const { sourceCode } = context;
-    // Most files read no clock, and their syntax trees need not be built.
+    // Skip files that never read the clock, which most do not, so that their syntax trees need not be built.
     if (!/\.now\(\)|new Date\(\)\./.test(sourceCode.text)) return {};
     const assigned = new Map<unknown, Node[]>();
     const operations: Binary[] = [];
@@ -85,10 +86,13 @@ const noWallClockDeadline: Rule = {
 };
 
 const PLAIN_SIGNAL = /^(?:\w+\.)?AbortSignal(?:\??\.timeout|\[.timeout.\])$/;
-/** NATS, gRPC, the SDK of S3 and Node give these names to the options for their own timers. */
+/** Matches the names of the timeout options of NATS, gRPC, the S3 SDK and Node. */
 const LIBRARY_OPTION = /^(?:timeout|(?:connection|socket|request|headers)Timeout|deadline)$/;
 
-/** Forbids `AbortSignal.timeout`, and a library's timeout that is not stretched. It cannot tell what a `setTimeout` is for. */
+/**
+ * Forbids `AbortSignal.timeout`, and library timeouts that are not wrapped in `stretched()`. It ignores `setTimeout`, whose purpose is
+ * unknown.
+ */
 const noPlainTimeout: Rule = {
   meta: {
     messages: {
@@ -110,7 +114,7 @@ const noPlainTimeout: Rule = {
       },
       Property(node) {
         if (node.parent.type !== 'ObjectExpression' || !LIBRARY_OPTION.test(sourceCode.getText(node.key))) return;
-        // A text and the declaration of a flag start no timer.
+        // Allow `stretched()`, and also string literals and flag declarations, which start no timer.
         if (/^'|^duration\(|\bstretched\(/.test(sourceCode.getText(node.value))) return;
         context.report({ node, messageId: 'option' });
       },
@@ -124,7 +128,7 @@ const DISK_FUNCTIONS = new Map([
   ['statfsSync', 'space'],
 ]);
 
-/** Forbids the names themselves, so that no way to import them passes. */
+/** Forbids `tmpdir`, `statfs` and `statfsSync`. It matches the identifiers, so that it catches every form of import. */
 const noRawDisk: Rule = {
   meta: {
     messages: {

@@ -1,7 +1,7 @@
-/** Files that decide what is deleted, overwritten or shown, and the quick tests that run against each fault in them. */
+/** An area for mutation testing: source files that decide what is deleted, overwritten or shown, and the quick tests that cover them. */
 export interface Area {
   files: readonly string[];
-  /** Globs. A test that starts the program as a process would not see the fault. */
+  /** Globs of test files. A test that starts etcd-ops as a separate process would not be affected by the injected fault. */
   tests: readonly string[];
 }
 

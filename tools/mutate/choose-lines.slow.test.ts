@@ -8,7 +8,7 @@ import { chooseLines, type Choice } from './choose-lines.ts';
 
 test('faults go into the named files, and into the lines that are new since a commit', async () => {
   await using dir = await mkdtempDisposable(join(tmpdir(), 'lines-'));
-  // A hook of Git has variables that lead to the real repository.
+  // Pass only PATH. Inside a Git hook, other environment variables point to the real repository.
   const env = { PATH: process.env['PATH'] };
   const git = (...words: string[]) =>
     execFileSync('git', words, { cwd: dir.path, env, encoding: 'utf8', stdio: 'pipe' });

@@ -4,11 +4,11 @@ import { matchesGlob } from 'node:path';
 export interface Choice {
   /** Paths or globs, from the root of the checkout. */
   file?: readonly string[] | undefined;
-  /** A commit, with which the files are compared as they are now. */
+  /** A commit. Only the lines of the working tree that differ from it are selected. */
   since?: string | undefined;
 }
 
-/** Returns each file in which faults are planted, with a test for the numbers of its chosen lines. */
+/** Returns each file in which to inject faults, with a function that says whether a line number is selected. */
 export function chooseLines(
   files: readonly string[],
   { file: globs, since }: Choice,
@@ -17,7 +17,7 @@ export function chooseLines(
   const git = (...words: string[]): string => execFileSync('git', words, { cwd, encoding: 'utf8', stdio: 'pipe' });
   const chosen = new Map<string, (line: number) => boolean>();
   for (const path of files.filter((one) => globs?.some((glob) => matchesGlob(one, glob)) ?? true)) {
-    // A diff leaves out the files that Git does not know yet.
+    // Select all lines of an untracked file, because `git diff` omits such files.
     if (since === undefined || git('ls-files', '--', path) === '') {
       chosen.set(path, () => true);
       continue;

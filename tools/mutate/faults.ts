@@ -1,13 +1,13 @@
 export type Verdict = 'caught' | 'missed' | 'undecided';
 
 export interface Fault {
-  /** The number by which the instrumented code switches it on. */
+  /** The number that activates this fault in the instrumented code. */
   id: string;
   /** Names the fault in every run, also after its line has moved. */
   name: string;
   path: string;
   line: number;
-  /** Of the text of its line. It chooses the sample, which changes elsewhere in the file therefore leave as it is. */
+  /** A hash of the text of the fault's line. Sampling uses this hash, so edits elsewhere in the file do not change the sample. */
   lineHash: number;
   original: string;
   replacement: string;
@@ -15,16 +15,20 @@ export interface Fault {
 
 export interface TriedFault extends Fault {
   verdict: Verdict;
-  /** The failure of a test, or why there was none. */
+  /** The test failure that the fault caused, or the reason why no test failed. */
   reason: string;
 }
 
-/** Stryker ends a loop that runs a hundred times as often as without the fault. No clock takes part in that. */
+/**
+ * Stryker aborts a loop that runs a hundred times as often as it does without the fault. It counts iterations, so this is not a timeout.
+ */
 export const ENDLESS_LOOP = 'the fault makes a loop endless';
-/** The words of vitest, of the test servers and of gRPC for a wait that ran out. */
+/** Matches the timeout messages of vitest, the test servers and gRPC. */
 const OUT_OF_TIME = /timed out|in time|not within|DEADLINE_EXCEEDED/i;
 
-/** A timeout does not count as caught, because a busy machine causes one as well. */
+/**
+ * Classifies a fault by the test failure that it caused. A timeout does not count as caught, because a busy machine also causes timeouts.
+ */
 export function verdictOf(failure: string | undefined): Verdict {
   if (failure === undefined) return 'missed';
   return OUT_OF_TIME.test(failure) ? 'undecided' : 'caught';

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Plants small faults with Stryker in the code that decides what is deleted, overwritten or shown, and counts how many the quick tests catch.
+# Runs mutation tests. Stryker injects small faults into the code that decides what is deleted, overwritten or shown, and this script counts
+# how many of the faults the quick tests catch.
 #   tools/mutate/mutate.sh                    all areas of tools/mutate/areas.ts
 #   tools/mutate/mutate.sh mirror operator    only these
 #   tools/mutate/mutate.sh --every 10         only in about every tenth line; the same lines in every run
@@ -8,9 +9,10 @@
 #   tools/mutate/mutate.sh --test GLOB        with these quick tests instead of the area's; may be repeated
 #   tools/mutate/mutate.sh --again            leave out the faults that the last run has caught
 #   tools/mutate/mutate.sh --workers 1        default: one for each core
-# A timeout does not count as caught, because a busy machine causes one, too.
-# It works on a copy of the checkout. The faults that pass are printed, and all verdicts are kept in .tools/mutation/<area>.json.
-# <area>-unreached.txt beside it lists the faults of all chosen lines that no test could notice, whatever the sample.
+# A timeout does not count as caught, because a busy machine also causes timeouts.
+# The script works on a copy of the checkout. It prints the faults that were not caught, and saves all results in
+# .tools/mutation/<area>.json. In the same folder, <area>-unreached.txt lists the faults that no test could detect. That list covers all
+# selected lines, not only the sample.
 set -eu
 
 self=$0
@@ -30,7 +32,7 @@ stryker=$tools/stryker-$stryker_version
 ensure_node
 ensure_libraries
 ensure_test_servers
-# Stryker's instrumenter brings Babel, so it is kept out of the workspace, which every first run installs.
+# Stryker's instrumenter depends on Babel. It is installed outside the workspace, so that a user's first run does not download it.
 lock
 if [ ! -d "$stryker" ]; then
   say "fetching Stryker $stryker_version (one time) ..."

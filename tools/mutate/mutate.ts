@@ -1,4 +1,4 @@
-// Tries the faults of one area after the other, for `tools/mutate/mutate.sh`.
+// Runs the mutation tests for `tools/mutate/mutate.sh`, one area at a time.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -42,7 +42,7 @@ if (areas.length === 0) {
   process.exit(2);
 }
 
-// The workers have process groups of their own, which are ended at the exit.
+// Exit normally on a signal, so that the exit handler kills the workers, which run in separate process groups.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
 const copy = join(values.reports, 'checkout');
@@ -94,13 +94,13 @@ async function tryArea(name: string, lines: ReturnType<typeof chooseLines>): Pro
   console.log(`${name}: trying ${open.length} faults`);
   await shareOut(open, async (fault, worker) => {
     tried.push(await trials.try(fault, worker));
-    // An interrupted run can be continued with --again.
+    // Save the results so far, so that an interrupted run can be continued with --again.
     writeFileSync(report, JSON.stringify(tried, undefined, 2));
   });
   console.log(describeFaults(name, tried));
 }
 
-/** The links between the packages are copied as they are, so that a test also sees a fault in another package. */
+/** Copies the checkout. Symlinks between packages are copied unchanged, so that a test also sees a fault in another package of the copy. */
 function copyCheckout(): void {
   rmSync(copy, { recursive: true, force: true });
   mkdirSync(copy, { recursive: true });

@@ -20,10 +20,10 @@ interface Instrumenter {
   }>;
 }
 
-/** Nearly all strings are texts for people, and the compiler refuses most emptied objects and invented arrays. */
+/** The Stryker mutators that are not used. Nearly all strings are messages, and the compiler rejects most mutated objects and arrays. */
 const LEFT_OUT = ['StringLiteral', 'ObjectLiteral', 'ArrayDeclaration'];
 
-/** Rewrites files below `root`, so that each fault within one line can be switched on while they run. */
+/** Instruments the files below `root`, so that each single-line fault can be activated at run time. */
 export async function plantFaults(
   paths: readonly string[],
   { root, stryker }: { root: string; stryker: string },
@@ -53,13 +53,13 @@ export async function plantFaults(
   return faults;
 }
 
-/** Matches a condition that changes something: by an assignment, or by a call that is not known to be a mere question. */
+/** Matches a condition that may have a side effect: it has an assignment, or a call that is not known to be read-only. */
 const HAS_EFFECT =
   /[^=!<>]=[^=>]|\+\+|--|await |(?<![\w#])(?!#?(?:is|has)(?:[A-Z]|\()|(?:includes|startsWith|endsWith|equals|some|every)\()[\w#]+(?:\?\.)?\(/;
 
 /**
- * Lets each condition report its value to `noteValue` of `take-turn.ts`. To put `false` in place of a condition changes nothing for a test in
- * which it is never true, so that test need not run.
+ * Makes each condition report its value to `noteValue` in `take-turn.ts`. This lets tests be skipped: if a condition is never true in a
+ * test, replacing the condition with `false` cannot affect that test.
  */
 export function withNotedValues(
   code: string,

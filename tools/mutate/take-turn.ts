@@ -1,4 +1,4 @@
-// Runs in the worker of vitest. Each of its files is a stub that asks `WarmWorker` which test file to be.
+// Runs in the vitest worker. Each test file that vitest sees is a stub, which asks `WarmWorker` which real test file to load.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -7,7 +7,7 @@ import { afterEach, aroundAll, beforeEach, type RunnerTask } from 'vitest';
 import { ENDLESS_LOOP } from './faults.ts';
 import { SET_UP, type Outcome, type Turn } from './turns.ts';
 
-/** What the code from Stryker's instrumenter reads and writes. */
+/** The global state that the code from Stryker's instrumenter reads and writes. */
 interface Switches {
   activeMutant?: string | undefined;
   currentTestId?: string | undefined;
@@ -21,7 +21,7 @@ Reflect.set(globalThis, '__stryker__', switches);
 
 const socket = connect(process.env['ETCD_OPS_MUTATE_SOCKET']!);
 const orders = createInterface({ input: socket });
-// Without its parent, nobody would end the worker and its servers.
+// If the parent process exits, kill this worker and its servers, because nothing else would.
 socket.once('close', () => process.kill(0, 'SIGKILL'));
 
 let outcome: Outcome = { msOf: {} };
@@ -41,11 +41,11 @@ Reflect.set(globalThis, 'noteValue', (constants: [id: string, value: boolean][])
 });
 
 export async function takeTurn(): Promise<void> {
-  // The outcome is sent only now, when the last file has removed what it had set up.
+  // Send the result of the previous test file only now, when that file has finished its clean-up.
   socket.write(`${JSON.stringify(outcome)}\n`);
   const [line] = (await once(orders, 'line')) as [string];
   const { file, sources, tests, fault } = JSON.parse(line) as Turn;
-  // What a module computes as it loads belongs to no test, because it is loaded only once.
+  // Load the sources first. A module is loaded only once, so the code that runs at load time must not be attributed to any test.
   for (const source of sources) await import(pathToFileURL(source).href);
   outcome = { msOf: {} };
   if (switches.mutantCoverage !== undefined) switches.mutantCoverage.perTest = {};
@@ -70,7 +70,7 @@ export async function takeTurn(): Promise<void> {
     if (fault === undefined) Object.assign(outcome, { hitsOf: perTest, atLoad: Object.keys(atLoad) });
     Object.assign(switches, { activeMutant: undefined, currentTestId: undefined });
   });
-  // The query makes Node run the file again, but not what it imports.
+  // The query string makes Node evaluate the test file again, but not the modules that it imports.
   await import(`${pathToFileURL(file).href}?turn=${turns++}`).catch((error: unknown) => {
     outcome.failure = String(error);
   });

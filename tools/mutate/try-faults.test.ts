@@ -3,7 +3,7 @@ import type { Fault } from './faults.ts';
 import { Trials, type Worker } from './try-faults.ts';
 import type { Outcome, Turn } from './turns.ts';
 
-/** Each file has one test `first` and one `second`, and only the second comes by faults. Number 4 would change nothing for it. */
+/** Fakes test files that each have the tests `first` and `second`. Only `second` runs code with faults, and fault 4 cannot affect it. */
 async function learn(failureOf: (turn: Turn) => string | undefined) {
   const turns: string[] = [];
   const worker: Worker = {

@@ -6,20 +6,23 @@ export interface Worker {
   run(turn: Turn, limitMs: number): Promise<Outcome>;
 }
 
-/** What a test file does without a fault. */
+/** The measurements from running a test file without any fault. */
 interface TestFile extends Required<Pick<Outcome, 'msOf' | 'hitsOf' | 'changesOf'>> {
   file: string;
   setUpMs: number;
-  /** By the name of a test that has caught a fault. One that needs the tests before it would fail without any fault. */
+  /**
+   * Whether a test that caught a fault passes when run alone, by test name. A test that depends on earlier tests fails even without a
+   * fault.
+   */
   passesAlone: Map<string, boolean>;
-  /** By the path of a source. */
+  /** The number of faults that this test file has caught, by source path. */
   catches: Map<string, number>;
 }
 
 const FIRST_RUN_MS_MAX = 900_000;
 const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** Runs, for each fault, only the tests that come by its place, and those first that are quick and have caught its neighbours. */
+/** Tests each fault with only the tests that run the mutated code. Fast tests that have caught faults in the same source file run first. */
 export class Trials {
   readonly #sources: readonly string[];
   readonly #files: TestFile[] = [];
@@ -40,12 +43,12 @@ export class Trials {
     this.#files.push({ file, msOf, hitsOf, changesOf, setUpMs, passesAlone: new Map(), catches: new Map() });
   }
 
-  /** Whether its place runs only while its module loads, where it cannot be switched on. */
+  /** Returns true if the mutated code runs only while its module loads, when the fault cannot be activated. */
   isConstant({ id }: Fault): boolean {
     return this.#atLoad.has(id) && !this.#files.some(({ hitsOf }) => Object.values(hitsOf).some((hits) => id in hits));
   }
 
-  /** Whether any test could notice the fault. That is known without a run. */
+  /** Returns true if any test could detect the fault. This check runs no tests. */
   isReached(fault: Fault): boolean {
     return this.#files.some((known) => testsFor(fault, known).length > 0);
   }

@@ -1,7 +1,7 @@
 /** One run of a test file. It ends at the first failure. */
 export interface Turn {
   file: string;
-  /** The files with faults. */
+  /** The source files that contain injected faults. */
   sources: readonly string[];
   /** Names of the tests to run. Default: all. */
   tests?: readonly string[] | undefined;
@@ -11,17 +11,17 @@ export interface Turn {
 export interface Outcome {
   failure?: string;
   failedTest?: string;
-  /** An error that no test has handled. It may come from an earlier turn. */
+  /** An error that no test has handled. It may come from an earlier run in the same worker. */
   stray?: string;
-  /** By the name of each test that ran. */
+  /** The duration of each test that ran, by test name. */
   msOf: Record<string, number>;
-  /** In a turn without a fault: how often each test came by the place of each fault. */
+  /** Only in a run without a fault: how often each test ran the code of each fault. */
   hitsOf?: Record<string, Record<string, number>>;
-  /** In such a turn: whether a constant in place of a condition would have changed its value, by test and fault. */
+  /** Only in a run without a fault: whether replacing a condition with a constant would have changed its value, by test and fault. */
   changesOf?: Record<string, Record<string, boolean>>;
-  /** In such a turn: the faults whose place ran outside of any test file. */
+  /** Only in a run without a fault: the faults whose code ran outside any test file. */
   atLoad?: string[];
 }
 
-/** Stands for the name of a test while a file loads, and in its hooks. */
+/** The test name that is used while a file loads and while its hooks run. */
 export const SET_UP = '(set-up)';

@@ -9,11 +9,12 @@ export default defineConfig({
     ...common,
     ...ofProject,
     env: { ...common.env, ...ofProject.env },
-    // A planted fault that hangs is ended by tools/mutate/mutate.sh itself, and its worker waits for long between two faults.
+    // No watchdog is needed: tools/mutate/mutate.sh itself kills a test that hangs, and a worker can be idle for a long time between
+    // faults.
     setupFiles: SETUP_FILES,
     include: ['turns/*.js'],
     maxWorkers: 1,
-    // Each hit of a fault's place is counted for the one test that runs.
+    // Run one test at a time, so that each execution of mutated code is attributed to the right test.
     maxConcurrency: 1,
     reporters: [{}],
     silent: true,

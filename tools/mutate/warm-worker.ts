@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Outcome, Turn } from './turns.ts';
 
-/** A worker is replaced after so many turns, which also limits what the tests can leak. */
+/** A worker is replaced after this many test file runs, which also limits the resources that tests can leak. */
 const TURNS_MAX = 300;
 const START_MS_MAX = 300_000;
 const LOAD_MS_MAX = 120_000;
 
-/** Writes the files that vitest takes for the tests, into a copy of the checkout. */
+/** Writes the stub files that vitest runs as test files, into a copy of the checkout. */
 export function writeStubs(root: string): void {
   mkdirSync(join(root, 'turns'));
   for (let turn = 0; turn <= TURNS_MAX; turn++) {
@@ -22,8 +22,8 @@ export function writeStubs(root: string): void {
 }
 
 /**
- * Runs test files one after the other in one worker of vitest, which keeps the product loaded. Stryker's own runner starts a new one for
- * each fault, and loading takes much longer than most tests.
+ * Runs test files one after another in a single vitest worker, so that the sources stay loaded. Stryker's own runner starts a new worker
+ * for each fault, and loading the sources takes much longer than most tests.
  */
 export class WarmWorker {
   readonly #root: string;
@@ -34,7 +34,7 @@ export class WarmWorker {
     this.#root = root;
   }
 
-  /** Ends the worker after `limitMs`, to which the time for loading a file is added. */
+  /** Runs one test file. Kills the worker if the run takes longer than `limitMs` plus the time allowed for loading the file. */
   async run(turn: Turn, limitMs: number): Promise<Outcome> {
     const running = (this.#running ??= await start(this.#root));
     const isFresh = this.#turns++ === 0;
@@ -58,7 +58,7 @@ async function start(root: string) {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--root', '.', '--config', 'tools/mutate/vitest.config.ts'];
   const child = spawn(process.execPath, vitest, {
     cwd: root,
-    // A group of its own holds the servers of its tests, too.
+    // Use a separate process group, which also contains the servers that the tests start.
     detached: true,
     stdio: ['ignore', 'ignore', 'inherit'],
     env: {

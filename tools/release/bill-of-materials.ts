@@ -12,16 +12,17 @@ interface Bill {
 
 export interface Release {
   readonly version: string;
-  /** Version of the Node that the packages for Linux hold. */
+  /** The version of Node that the Linux packages include. */
   readonly node: string;
-  /** Version of the nats-server that the RPMs and the archives hold. */
+  /** The version of nats-server that the RPMs and the archives include. */
   readonly nats: string;
   readonly time: Date;
 }
 
 /**
- * Turns what `pnpm sbom` prints for the command line (CycloneDX 1.7) into the list of a release: named after the product, with its programs, and equal for each
- * build of a commit. pnpm gives it a random number, the time of the call, and an order of its own.
+ * Converts the output of `pnpm sbom` for the CLI package (CycloneDX 1.7) into the bill of materials of a release. The result is named after
+ * the product, and includes the bundled programs. It is identical for every build of a commit, whereas pnpm's output has a random serial
+ * number, the current time and its own ordering.
  */
 export function billOfMaterials(printed: string, { version, node, nats, time }: Release): string {
   const { serialNumber: _, ...bill } = JSON.parse(printed) as Bill & { readonly serialNumber: string };

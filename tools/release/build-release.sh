@@ -14,7 +14,7 @@ git clone --quiet --shared --branch "$tag" --config advice.detachedHead=false "$
 root=$source/etcd-ops
 . "$root/tools/launch/bootstrap.sh"
 
-# Node and pnpm of the checkout serve its clone, too.
+# The clone reuses the Node and pnpm of this checkout.
 mkdir -p "$tools"
 [ ! -d "$checkout/.tools/js" ] || ln -s "$checkout/.tools/js" "$tools/js"
 ensure_node

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Prints the archive of a fleet for Compose that runs this image. It has no file that users edit, so an upgrade can unpack it over the last.
+# Writes an archive to standard output, with the Compose files of a fleet that runs IMAGE. The archive contains no file that users edit, so
+# an upgrade can unpack it over the previous version.
 #   tools/release/pack-compose.sh IMAGE >etcd-ops-compose.tar.gz
 set -eu
 cd "$(dirname -- "$0")/../../deploy"
@@ -7,7 +8,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 sed "s#:-etcd-ops:local}#:-$1}#" compose.yaml >"$folder/compose.yaml"
 cp -r compose.second.yaml grafana prometheus "$folder"
-# Replies, problems and .env name pages of the manual by these paths.
+# Include the manual, because replies, problem reports and .env refer to its pages by these paths.
 cp -r ../docs "$folder"
 cd "$folder"
 tar --create --sort=name --mtime="@${SOURCE_DATE_EPOCH:-0}" --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \

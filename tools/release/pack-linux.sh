@@ -1,8 +1,8 @@
 #!/bin/sh
 # Packs one set of files, with its own Node, as a Debian package, an RPM and a tar archive in dist, and prints their paths.
 #   tools/release/pack-linux.sh 'deb rpm tar' [amd64|arm64 [xz|gzip|none]]
-# The same commit and tools give the same bytes. It needs no root, but Go, dpkg-deb for deb, and rpmbuild for rpm.
-# PACKED_NATS names a folder with bin/nats-server and LICENSE, which are packed instead of a build with Go.
+# The same commit and tools produce the same bytes. The script needs Go, dpkg-deb for deb, and rpmbuild for rpm, but not root.
+# If PACKED_NATS names a folder with bin/nats-server and LICENSE, those files are packed, and nats-server is not built with Go.
 set -eu
 
 root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd -P)
@@ -30,7 +30,8 @@ esac
 env -u npm_config_user_agent "$root/tools/build/build-package.sh"
 ensure_libraries
 
-# npm does not install a package for another architecture, but unpacks it. Without its licence, the Node here is a link to that of the machine.
+# Reuse the checkout's Node if it has a LICENSE file. Without that file, it is only a link to the machine's Node. Otherwise download and
+# unpack the npm package, because npm refuses to install a package for another architecture.
 node_home=$tools/js/node_modules/$node_of
 if [ ! -f "$node_home/LICENSE" ]; then
   node_home=$tools/nodes/$node_of-$node_version/package
@@ -48,13 +49,14 @@ if [ ! -f "$node_home/LICENSE" ]; then
 fi
 
 version=$("$node_dir/node" -p 'require(process.argv[1]).version' "$root/package.json")
-# The same bytes each time: the date of the commit for all files, and one thread, because xz divides its output by their number.
+# Make the build reproducible. All files get the commit date, and xz uses one thread, because its output depends on the number of threads.
 export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || echo 0)}" DPKG_DEB_THREADS_MAX=1
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-pack.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 tree=$work/files
-# SELinux labels a program below /usr/lib as a library. systemd would run it in its own domain, where Node cannot work.
+# Install below /usr/libexec. SELinux labels a program below /usr/lib as a library, so systemd would run it in systemd's own domain, where
+# Node cannot work.
 home=$tree/usr/libexec/etcd-ops doc=$tree/usr/share/doc/etcd-ops
 mkdir -p "$home/bin" "$home/tools" "$home/dist" "$tree/usr/bin" "$tree/usr/lib/systemd/system" "$tree/etc/etcd-ops" "$tree/usr/share/etcd-ops" "$doc"
 
@@ -62,7 +64,7 @@ cp "$root/bin/etcd-ops" "$node_home/bin/node" "$home/bin"
 cp -R "$root/tools/launch" "$home/tools"
 cp -R "$root/dist/program" "$home/dist"
 ln -s ../libexec/etcd-ops/bin/etcd-ops "$tree/usr/bin/etcd-ops"
-# The programs keep their paths of 0.7. Each has its own link, because neither dpkg nor rpm turns a folder into a link.
+# Keep the paths of release 0.7 working. Each program gets its own link, because neither dpkg nor rpm can replace a folder with a link.
 for program in bin/etcd-ops bin/node libexec/nats-server; do
   mkdir -p "$tree/usr/lib/etcd-ops/${program%/*}"
   ln -s "../../../libexec/etcd-ops/$program" "$tree/usr/lib/etcd-ops/$program"
@@ -83,7 +85,7 @@ find "$tree/usr/share/man" -type f -exec gzip -9n {} +
 
 cp "$root/README.md" "$root/README.zh.md" "$doc"
 cp -R "$root/docs" "$doc/docs"
-# The manual links to alert rules, policies and examples. They are those of the npm package.
+# Include the alert rules, policies and examples that the manual links to. They are the same files as in the npm package.
 for linked in $("$node_dir/node" -p 'require(process.argv[1]).files.join(" ")' "$root/package.json"); do
   case $linked in deploy/* | SECURITY.md) (cd "$root" && cp -R --parents "$linked" "$doc") ;; esac
 done
@@ -91,14 +93,14 @@ gzip -9nc "$root/CHANGELOG.md" >"$doc/changelog.gz"
 cp "$node_home/LICENSE" "$doc/LICENSE.node"
 { echo 'etcd-ops: Apache-2.0, see /usr/share/common-licenses/Apache-2.0. The files LICENSE.* cover the programs that it brings.' && echo && cat "$root/LICENSE"; } >"$doc/copyright"
 
-# Red Hat, SUSE and Debian 11 have no package of nats-server to depend on, and a host without a network cannot fetch it.
+# Include nats-server. Red Hat, SUSE and Debian 11 have no package to depend on, and an offline host cannot download it.
 nats=${PACKED_NATS:-}
 if [ -z "$nats" ]; then
   nats=$tools/packed/nats-server-$nats_server_version-$architecture-$(go env GOVERSION)
   lock
   if [ ! -d "$nats" ]; then
     say "building nats-server $nats_server_version for $architecture (one time, some minutes) ..."
-    # Outside of the checkout, because Go would write the state of its Git into the program.
+    # Build outside the checkout, because Go would embed the checkout's Git state in the binary.
     mkdir -p "$work/nats" "$tools/packed"
     (
       export GOOS=linux GOARCH="$architecture"
@@ -114,7 +116,7 @@ fi
 install -D "$nats/bin/nats-server" "$home/libexec/nats-server"
 cp "$nats/LICENSE" "$doc/LICENSE.nats-server"
 
-# Files of a checkout have the rights that the umask of its owner left.
+# Normalises permissions and timestamps, because the permissions in a checkout depend on its owner's umask.
 reset_modes_and_times() {
   chmod -R u=rwX,go=rX .
   find . -exec touch --no-dereference --date="@$SOURCE_DATE_EPOCH" {} +
@@ -142,13 +144,13 @@ pack_rpm() {
   mv "$work/RPMS/$rpm_architecture/$package" "$work"
 }
 
-# It is always compressed with gzip, because small systems lack xz.
+# Builds the tar archive. It always uses gzip, because minimal systems do not have xz.
 pack_tar() {
   name=etcd-ops-$version-linux-$architecture
   package=$name.tar.gz
   mv usr/libexec/etcd-ops "$name"
   mv usr/share "$name"
-  # `init --install-service` takes the units from here.
+  # `init --install-service` reads the systemd units from this folder.
   mkdir "$name/deploy"
   mv usr/lib/systemd/system "$name/deploy/systemd"
   reset_modes_and_times

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
-/** Places that name the version of the product, each with one expression per spelling. */
+/** The files that contain the version of etcd-ops, with a regular expression for each way in which it is written. */
 const PLACES: readonly { readonly files: readonly string[]; readonly version: RegExp }[] = [
   {
     files: ['package.json', '{packages,services,test,tools}/*/package.json', 'test/package.json', 'bench/package.json'],
@@ -14,7 +14,7 @@ const PLACES: readonly { readonly files: readonly string[]; readonly version: Re
   { files: ['deploy/helm/*/Chart.yaml'], version: /(?<=^(?:appVersion|version): "?)\d+\.\d+\.\d+/gm },
 ];
 
-/** Returns each place with the version that it names, as `package.json` and `0.2.0`. */
+/** Returns each occurrence of the version with its file, for example `package.json` and `0.2.0`. */
 export function versions(): { path: string; version: string }[] {
   return PLACES.flatMap(({ files, version }) =>
     filesOf(files).flatMap((path) =>

@@ -2,8 +2,9 @@
 # Runs the two commands of the README on another Debian, in a fresh clone of the last commit.
 #   tools/test/as-newcomer.sh trixie
 #   tools/test/as-newcomer.sh sid 'bin/test bolt'    another command
-# The system has only what the README asks for. Its user is not root, and has a strict umask, another time zone and a space in the path.
-# It needs root and debootstrap on Debian. The system stays in .tools/newcomer, and is upgraded before each run.
+# The test system has only the prerequisites in the README. The commands run as a non-root user with a strict umask, in another time zone,
+# and in a path that contains a space.
+# This script needs root and debootstrap on Debian. The test system is kept in .tools/newcomer, and is upgraded before each run.
 set -eu
 
 root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd -P)
@@ -14,10 +15,10 @@ suite=$1 commands=${2:-bin/etcd-ops demo && bin/test}
 system=$tools/newcomer/$suite home=/visitor
 clone="$home/source code/etcd-ops"
 
-# The kernel removes all mounts and processes of these namespaces when the command or this script ends, even by a kill.
+# Runs a command in new mount and PID namespaces. The kernel cleans them up when the command or this script exits or is killed.
 contained() { setpriv --pdeathsig KILL unshare --mount --pid --kill-child "$@"; }
 
-# in_system [NAME=VALUE]... COMMAND...: the shell stays as the first process, which has to collect orphans.
+# in_system [NAME=VALUE]... COMMAND...: runs a command in the test system. The shell remains as PID 1, to reap orphaned processes.
 in_system() {
   # shellcheck disable=SC2016 # The inner shell expands them.
   contained sh -euc '
@@ -40,7 +41,7 @@ install_system() {
   mv "$system.part" "$system"
 }
 
-# The system reaches the package servers as this machine does.
+# Configures the test system to connect to the package servers with this machine's network settings.
 share_network_settings() {
   for file in hosts resolv.conf; do cat "/etc/$file" >"$system/etc/$file"; done
   cat /etc/ssl/certs/ca-certificates.crt ${NODE_EXTRA_CA_CERTS:+"$NODE_EXTRA_CA_CERTS"} >"$system/etc/host-ca.crt"

@@ -1,33 +1,34 @@
 # shellcheck shell=sh
-# Builds from Go modules what Debian does not have and the tests hold us against. Sourced after tools/launch/bootstrap.sh by bin/test.
-# Only where ETCD_OPS_TEST_BUILD is set, as for the slow tier of .ci/run. Needs Go; without it, or without the module proxy, those tests are skipped with a reason.
+# Builds from Go modules the programs that etcd-ops is tested against and that Debian does not package. Sourced by bin/test after
+# tools/launch/bootstrap.sh. It builds only if ETCD_OPS_TEST_BUILD is set, as for the slow tier of .ci/run. Without Go or the module proxy,
+# the tests that need these programs are skipped with a reason.
 
-# The newest of each release line of etcd when this was written.
+# The newest version of each etcd release line when this list was last updated.
 etcd_versions='3.6.16 3.7.3'
 # A real S3 server: Versity's gateway over a folder.
 versitygw_version=1.8.0
-# The official command line of NATS, in the version that the image nats-box of deploy/compose.yaml has.
+# The official NATS CLI, in the same version as in the nats-box image of deploy/compose.yaml.
 nats_version=0.4.0
-# Of the tag's source: what the proxy gives is held against it, and its own go.sum vouches for the rest.
+# The checksum of the tagged source. The download is verified against it, and the module's go.sum verifies the dependencies.
 nats_sum='h1:TVNhf1cV1xKS21OknR/7jBvO1PP4yynRqI9Si31AEk8='
 nats_mod_sum='h1:6NPu8au6h6p/9z55H6cltGu1CpeznjCxcIj1tYPkxqo='
-# gardener's tool, which restores what we export, and whose backups we restore.
+# Gardener's backup tool. Tests check that it restores etcd-ops exports, and that etcd-ops restores its backups.
 etcdbrctl_version=0.43.0
-# Of the tag's source: what the proxy gives is held against it.
+# The checksum of the tagged source. The download is verified against it.
 etcdbrctl_sum='h1:7qH7dxClgyxKtPYgE7iajCyelez75+kB+oH/Tz2Hk2s='
 etcdbrctl_mod_sum='h1:eTHNWlHZ8d9LwHetkwognSm73BgwMwSBIQvjJozltjQ='
-# A real provider of OpenID Connect. Its module has no /v2 in its name, so Go knows a release only by its commit.
+# A real OpenID Connect provider. Its module path has no /v2, so Go can fetch a release only by its commit.
 dex_version=2.44.0
 dex_module_version=0.0.0-20250829100637-2dce75009acf
 dex_sum='h1:O+VbO9TSI8wFEO+hc7xYVJyBYN4c4+d2xTzg0Fu1X38='
 dex_mod_sum='h1:uzTJvlPkHtzvxywVasaQPe+f54XVV3M1hwPZ4o25COs='
-# A real API server with its controllers, in whose cluster undelete is tried.
+# A real API server and its controllers, for the tests of undelete.
 kubernetes_version=1.36.3
 kubernetes_sum='h1:qDQdoMiluAE2Eab6Fa52YV+WjiGz9mZFFoagEA6cI+o='
 kubernetes_mod_sum='h1:6oChkQeI7Yf6lV9lFpSdRzODdbY/ECp/4zUeBk8ONaw='
-# Renders and lints the chart.
+# Helm renders and lints the chart.
 helm_version=3.21.4
-# The runbooks ask the container runtime of a node with it.
+# The runbooks use crictl to query the container runtime of a node.
 crictl_version=1.34.0
 
 # go_build of tools/launch/servers.sh calls the functions build_<name>.
@@ -38,7 +39,8 @@ build_versitygw() {
   fetch_env go build -ldflags="-s -w -X main.Version=v$1" -o bin/versitygw "$module/cmd/versitygw"
 }
 
-# require_with_sums <module> <version> <sum> <sum of go.mod>: with the sums of all that it requires, which are its own.
+# require_with_sums <module> <version> <sum> <sum of go.mod>: requires the module, and takes the checksums of its dependencies from its
+# go.sum.
 require_with_sums() {
   printf '%s v%s %s\n%s v%s/go.mod %s\n' "$1" "$2" "$3" "$1" "$2" "$4" >go.sum
   fetch_env go mod edit "-require=$1@v$2" || return 1
@@ -55,7 +57,7 @@ build_nats() {
 build_etcdbrctl() {
   module=github.com/gardener/etcd-backup-restore
   otelgrpc=go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc
-  # The replacement is its own, too: a module that is required does not bring it along.
+  # Repeat the `replace` directive of the module's go.mod, because Go ignores such directives in a dependency.
   fetch_env go mod edit "-replace=$otelgrpc=$otelgrpc@v0.46.0" || return 1
   require_with_sums "$module" "$1" "$etcdbrctl_sum" "$etcdbrctl_mod_sum" || return 1
   fetch_env go build -ldflags='-s -w' -o bin/etcdbrctl "$module"
@@ -64,7 +66,7 @@ build_etcdbrctl() {
 build_dex() {
   module=github.com/dexidp/dex
   require_with_sums "$module" "$dex_module_version" "$dex_sum" "$dex_mod_sum" || return 1
-  # Its go.mod takes its API from a folder that the module does not have; the same is published as this version.
+  # The module's go.mod takes its API package from a folder that the download omits. The same code is published under this version.
   fetch_env go mod edit "-require=$module/api/v2@v2.4.0" || return 1
   fetch_env go build -ldflags="-s -w -X main.version=v$1" -o bin/dex "$module/cmd/dex"
 }
@@ -72,7 +74,7 @@ build_dex() {
 build_kubernetes() {
   module=k8s.io/kubernetes
   require_with_sums "$module" "$1" "$kubernetes_sum" "$kubernetes_mod_sum" || return 1
-  # Its go.mod takes libraries from folders that the module does not have; the same are published as v0.<minor>.<patch>.
+  # The module's go.mod takes libraries from folders that the download omits. The same code is published as v0.<minor>.<patch>.
   for library in $(sed -n 's|^\t\(k8s.io/[a-z-]*\) => ./staging/.*|\1|p' "$(go list -m -f '{{.Dir}}' "$module")/go.mod"); do
     fetch_env go mod edit "-replace=$library=$library@v0.${1#*.}" || return 1
   done
@@ -84,7 +86,7 @@ build_kubernetes() {
 build_helm() {
   module=helm.sh/helm/v3
   fetch_env go mod edit "-require=$module@v$1" || return 1
-  # The libraries that the API server above was built with are there already.
+  # Use the library versions of the API server above, which are already downloaded.
   for library in api apiextensions-apiserver apimachinery apiserver cli-runtime client-go component-base kubectl; do
     fetch_env go mod edit "-replace=k8s.io/$library=k8s.io/$library@v0.${kubernetes_version#*.}" || return 1
   done
@@ -97,7 +99,8 @@ build_crictl() {
   fetch_env go build -ldflags="-s -w -X $module/pkg/version.Version=v$1" -o bin/crictl "$module/cmd/crictl"
 }
 
-# build_with_go <name> <version>: .tools/built/<name>-<version>, go.mod and go.sum of the build beside the programs. False, with the log, when it fails.
+# build_with_go <name> <version>: builds into .tools/built/<name>-<version>, and keeps the go.mod and go.sum of the build there. On failure,
+# it returns false and the log has the cause.
 build_with_go() {
   part=$tools/built.part.$$
   mkdir -p "$part/bin" "$tools/built"
@@ -105,7 +108,7 @@ build_with_go() {
     cd "$part" || exit
     go_build "$1" "$2" &&
       case $1 in
-        # It tells no version, and any other word starts its server.
+        # fake-gcs-server cannot print its version, and any argument except --help starts the server.
         fake-gcs-server) fetch_env "bin/$1" --help ;;
         *) fetch_env "bin/$1" --version || fetch_env "bin/$1" version ;;
       esac
@@ -148,10 +151,10 @@ ensure_built_programs() {
   [ -z "${ETCD_OPS_TEST_NIGHTLY:-}" ] || ensure_newest_servers
   ensure_built versitygw "$versitygw_version" 'a minute or two'
   ensure_built nats "$nats_version" 'a minute'
-  # It takes a gigabyte of modules: only where it is asked for.
+  # etcdbrctl needs a gigabyte of modules, so it is built only on request.
   [ -z "${ETCD_OPS_BUILD_PEERS:-}" ] || ensure_built etcdbrctl "$etcdbrctl_version" 'some minutes'
   [ -z "${ETCD_OPS_BUILD_PEERS:-}" ] || ensure_built dex "$dex_version" 'some minutes'
-  # Two gigabytes of modules and 2,400 packages.
+  # Kubernetes needs two gigabytes of modules and 2,400 packages, so it is built only on request.
   [ -z "${ETCD_OPS_BUILD_KUBERNETES:-}" ] || ensure_built kubernetes "$kubernetes_version" 'half an hour'
   [ -z "${ETCD_OPS_BUILD_KUBERNETES:-}" ] || ensure_built helm "$helm_version" 'some minutes'
 }

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Chooses the servers of a run of bin/test. Tests take the newest program that they see, and .tools has all that earlier runs and the demo
-# have fetched. So they get a folder of links to only what this run has chosen.
+# Selects the server versions for a run of bin/test. Tests use the newest version that they find, and .tools contains every version that
+# earlier runs and the demo have fetched. So tests are given a separate folder, with links to only the selected versions.
 
-# choose_programs <usual, oldest or newest> <needs>: exports that folder as ETCD_OPS_TOOLS_DIR.
+# choose_programs <usual, oldest or newest> <needs>: creates the folder of links, and exports it as ETCD_OPS_TOOLS_DIR.
 choose_programs() {
   case $1 in
     oldest) ensure_test_servers ;;
@@ -45,7 +45,7 @@ newest_servers() {
   echo "built/etcd-${etcd_versions##* }/bin/"* "built/nats-server-$nats_server_version/bin/nats-server" "built/node-$newest_node_version/bin/node"
 }
 
-# This follows the order of ensure_test_server.
+# Prints the default servers, in the same order of preference as ensure_test_server.
 usual_servers() {
   host_suite=$(host_release)
   if has_trixie_servers; then
@@ -57,7 +57,7 @@ usual_servers() {
   fi
 }
 
-# further_folders <usual, oldest or newest> <needs>: the other programs and versions, of which the quick tier needs none.
+# further_folders <usual, oldest or newest> <needs>: prints the folders of the other programs and versions. The quick tier needs none.
 further_folders() {
   case $2 in '' | server) return ;; esac
   for folder in deb/* built/* host-system-*; do

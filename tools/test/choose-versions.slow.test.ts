@@ -9,7 +9,7 @@ const SCRIPT = `root=$PWD PATH=$PWD/own:$PATH
   choose_programs "$1" "$2"
   "$0" --eval 'import("./tools/test/used-versions.ts").then((used) => console.log(used.describeVersions([])))'`;
 
-/** What the demo on a newer Debian, a nightly run and the machine's owner have left. */
+/** The programs that were left behind by the demo on a newer Debian, by a nightly run and by the machine's owner. */
 const PROGRAMS = {
   '.tools/deb/bookworm/usr/bin/etcd': '3.4.23',
   '.tools/deb/bookworm/usr/sbin/nats-server': '2.9.10',

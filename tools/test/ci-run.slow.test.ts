@@ -6,7 +6,7 @@ import { tempDir } from '../../packages/local-servers/src/temp-dir.ts';
 
 const report = (lines: string): string => `printf '${lines}\\n' >>"$ETCD_OPS_TEST_TOTALS"`;
 
-/** Runs `.ci/run` with these scripts as its steps. Returns the steps that ran, and the lines after the last. */
+/** Runs `.ci/run` with these scripts as its steps. Returns the steps that ran, and the lines that were printed after the last step. */
 async function runCi(scripts: Record<string, string>) {
   await using clone = tempDir('etcd-ops ci-');
   cpSync(join(import.meta.dirname, '..', '..', '.ci'), join(clone.path, '.ci'), { recursive: true });

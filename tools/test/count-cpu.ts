@@ -1,4 +1,4 @@
-// Runs before each test file, and counts the processor time of the file and of each test, with that of the programs that they start.
+// Runs before each test file. Measures the CPU time of the file and of each test, including the programs that they start.
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeEach } from 'vitest';
 
@@ -11,7 +11,7 @@ declare module 'vitest' {
 const STAT = '/proc/self/stat';
 const MS_PER_TICK = 10;
 
-/** Adds utime, stime, cutime and cstime, the fields 14 to 17 of proc_pid_stat(5). A child counts once it has ended. */
+/** Returns the sum of utime, stime, cutime and cstime (fields 14 to 17 of proc_pid_stat(5)). A child process is included after it exits. */
 function readCpuMs(): number {
   const fromThird = readFileSync(STAT, 'latin1').split(') ').at(-1)!.split(' ');
   return fromThird.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * MS_PER_TICK, 0);

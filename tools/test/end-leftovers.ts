@@ -1,12 +1,16 @@
-// node tools/test/end-leftovers.ts <mark> <folder>...: waits for the end of its input, and then removes all that a run has left. The runner
-// holds the other end, so this also happens when it is killed. The last line of the input names the process group that still runs.
+// node tools/test/end-leftovers.ts <mark> <folder>...
+// Waits until standard input is closed, and then cleans up the processes, mounts and folders of a test run. The test runner holds the other
+// end of the pipe, so the clean-up also happens if the runner is killed. The last input line is the process group that is still running.
 import { spawnSync } from 'node:child_process';
 import { realpathSync, rmSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { markedProcesses, readProc, signalIfAlive } from './run-processes.ts';
 
-/** A process may start another one while it is found, and one that waits for a dead mount does not end at all. */
+/**
+ * Limits the kill attempts. Several are needed, because a process may fork before it is killed. One that is blocked on a dead mount never
+ * exits.
+ */
 const KILLS_MAX = 100;
 const KILL_PAUSE_MS = 50;
 
@@ -22,7 +26,7 @@ export async function endLeftovers(mark: number, group: number | undefined, fold
   for (const mount of folders.flatMap(mountsBelow).toReversed()) spawnSync('umount', ['-l', mount]);
 }
 
-/** The kernel writes a space in the name of a mount as `\040`. */
+/** Returns the mount points below a folder. The kernel escapes a space in a mount point as `\040`. */
 function mountsBelow(folder: string): string[] {
   const prefix = `${realpathSync(folder)}/`;
   return readProc(process.pid, 'mounts')
@@ -36,10 +40,10 @@ function mountsBelow(folder: string): string[] {
 }
 
 function remove(folder: string): void {
-  // The files below a mount belong to somebody else.
+  // Do not delete a folder that still contains a mount, because the mounted files do not belong to the test run.
   const [mount] = mountsBelow(folder);
   if (mount !== undefined) return console.error(`${mount} cannot be unmounted, so ${folder} stays.`);
-  // A test of permissions that was ended halfway leaves folders that their owner may not empty.
+  // Restore the permissions first. An interrupted test of permissions can leave folders that their owner cannot empty.
   spawnSync('find', [folder, '-type', 'd', '!', '-perm', '-700', '-exec', 'chmod', 'u+rwx', '{}', ';']);
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }

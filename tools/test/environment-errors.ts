@@ -1,5 +1,6 @@
-// A race that loses a write once in ten runs passes two repeats. So a failed file is repeated only after an error that is known to come
-// from its environment. Only codes count, because the message of any assertion or crash may quote such an error.
+// Decides which test failures may be retried. Retries would hide a race that loses a write once in ten runs, so a failed file is retried
+// only after an error that is known to come from the environment. Only error codes are checked, because the message of any assertion or
+// crash may quote such an error.
 import type { ReportedError } from './test-errors.ts';
 
 /** Node sets the first two codes, the client of NATS the third, and `ServerStartError` the last. */
@@ -10,6 +11,6 @@ export function isEnvironmentError(reported: unknown): boolean {
   const { name, message, code, cause, error, suppressed } = (reported ?? {}) as ReportedError;
   if (name === 'SuppressedError') return isEnvironmentError(error) && isEnvironmentError(suppressed);
   if (name === 'TypeError' && message === 'fetch failed') return isEnvironmentError(cause);
-  // `expect.poll` rethrows the last error of a wait that has timed out, and adds a cause to it.
+  // An error with a cause may be a timeout: `expect.poll` rethrows its last error when it times out, and adds a cause to that error.
   return CODES.has(code) && (cause === undefined || code === 'SERVER_NOT_STARTED');
 }

@@ -1,12 +1,12 @@
-/** Without any version of these, a green run would say nothing about backups and restores. */
+/** Matches a skip because etcd, etcdctl or nats-server is missing. A run without them tests no backups or restores, so it must not pass. */
 const NO_SERVER = /^no (?:etcd|etcdctl|nats-server) below /;
 
 /** The reasons for which the tests of a release may be skipped. */
 const EXPECTED_IN_RELEASE: readonly RegExp[] = [
-  // These need a machine of their own, or long builds.
+  // These tests need a dedicated machine, or long builds.
   /ETCD_OPS_BUILD_(?:PEERS|KUBERNETES)|ETCD_OPS_TEST_EARLIER/,
   /containerd|^a real node needs |^no Docker engine/,
-  // These cases do not exist for that version, file or user.
+  // These test cases do not apply to the server version, file or user in question.
   /^no etcdutl 3\.4 |restores without --bump-revision|^2\.9 with replicas|has schemas of its own|^this is root/,
   /^this store has no conditional writes/,
 ];
@@ -16,12 +16,12 @@ export function isForbiddenSkip(reason: string, { isRelease }: { isRelease: bool
   return NO_SERVER.test(reason) || (isRelease && !EXPECTED_IN_RELEASE.some((expected) => expected.test(reason)));
 }
 
-/** The tests of the launcher and of the packages download by themselves, so only their skip tells of a failure. */
+/** Returns true if a test was skipped because its own download failed. The launcher and package tests report this only as a skip. */
 export function isOwnDownload(reason: string): boolean {
   return /^no network to fetch from|^Debian's mirror cannot be used/.test(reason);
 }
 
-/** The words by which a skip names a download, where they are not the first word of its name. */
+/** The program names that skip reasons use for each download, if they differ from the first word of the download's name. */
 const SKIPPED_FOR: Readonly<Record<string, string>> = {
   etcd: 'etcd|etcdctl|etcdutl|nats-server',
   kubernetes: 'kube-apiserver|kubectl|kubernetes',

@@ -1,14 +1,14 @@
 # shellcheck shell=sh
-# Brings the emulators of Azure Blob and Google Cloud Storage for the tests that start them. Sourced after tools/launch/bootstrap.sh and
-# tools/test/build-with-go.sh by bin/test. Where one cannot be had, those tests are skipped with a reason.
+# Fetches the emulators of Azure Blob Storage and Google Cloud Storage. Sourced by bin/test after tools/launch/bootstrap.sh and
+# tools/test/build-with-go.sh. If an emulator is unavailable, its tests are skipped with a reason.
 
 azurite_version=3.37.0
 fake_gcs_server_version=1.56.1
-# Of the tag's source: what the proxy gives is held against it, and its own go.sum vouches for the rest.
+# The checksum of the tagged source. The download is verified against it, and the module's go.sum verifies the dependencies.
 fake_gcs_server_sum='h1:K03sAvbLvDz4hAynpCCUqnNRp+ik9JFSvHbkD/wTPOU='
 fake_gcs_server_mod_sum='h1:rzibfBNKouMLeVYDkIDqUiCEcfgDyJWe+4PhG7uesmU='
 
-# Azurite brings several hundred packages, so it is kept out of the workspace, which every first run installs.
+# Azurite depends on several hundred packages. It is installed outside the workspace, so that a user's first run does not download them.
 ensure_test_azurite() {
   [ ! -d "$tools/built/azurite-$azurite_version" ] || return 0
   lock

@@ -5,13 +5,13 @@
 conda_kubernetes_version=1.34.3
 conda_coredns_version=1.8.4
 conda_helm_version=3.19.0
-# The node takes the newest Helm. The tests on an API server alone ask for version 3.
+# The tests on a real node use the newest Helm. The tests that need only an API server use Helm 3.
 conda_node_helm_version=4.2.0
 conda_minio_version=2025.01.20.14.49.07
 conda_mc_version=2025.08.13.08.35.41
 
-# fetch_with_micromamba <name> <version> <packages> <programs>: the programs into .tools/built/<name>-<version>/bin. They need nothing else
-# of their environment. False, with the log, when it fails.
+# fetch_with_micromamba <name> <version> <packages> <programs>: fetches the programs into .tools/built/<name>-<version>/bin. They run
+# without the rest of the conda environment. On failure, it returns false and the log has the cause.
 fetch_with_micromamba() {
   part=$tools/conda.part.$$
   mkdir -p "$part/tree/bin" "$tools/built"
@@ -57,7 +57,7 @@ ensure_test_kubeadm() {
   ensure_from_conda kubelet "$conda_kubernetes_version" 'kubernetes-server kubernetes-node' 'kubeadm kubelet kube-proxy kube-scheduler'
 }
 
-# What a real node needs beyond the programs of the machine (test/src/real-node). Nothing is fetched where no node can run.
+# Fetches the extra programs that a real Kubernetes node needs (test/src/real-node), unless this machine cannot run a node.
 ensure_test_kubelet() {
   if [ "$(id -u)" != 0 ] || ! command -v containerd >/dev/null 2>&1; then return 0; fi
   ensure_test_kubeadm

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Brings the newest Node, because an installed package runs on the Node that its machine has. Sourced after tools/launch/bootstrap.sh by bin/test.
+# Fetches the newest Node, because an installed package runs on whichever Node the user's machine has. Sourced by bin/test after
+# tools/launch/bootstrap.sh.
 
 newest_node_version=26.15.1
 newest_node_home=$tools/built/node-$newest_node_version

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Brings Patroni, a client that keeps running through a restore. Sourced after tools/launch/bootstrap.sh by bin/test.
+# Fetches Patroni, an etcd client that tests keep running during a restore. Sourced by bin/test after tools/launch/bootstrap.sh.
 
 patroni_version=4.1.6
 patroni_home=$tools/built/patroni-$patroni_version

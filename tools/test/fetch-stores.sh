@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# Brings the S3 servers that people host themselves, for the nightly tests. Sourced after tools/test/fetch-kubernetes.sh by bin/test.
-# Where one cannot be had, its tests are skipped with a reason. docs/TESTED.md names the versions.
+# Fetches self-hosted S3 servers for the nightly tests. Sourced by bin/test after tools/test/fetch-kubernetes.sh. If a server is
+# unavailable, its tests are skipped with a reason. docs/TESTED.md lists the versions.
 
 ensure_test_stores() {
   ensure_from_conda seaweedfs 4.18 seaweedfs weed
   ensure_from_conda garage 2.2.0 garage garage
-  # Debian builds rclone without `serve s3`.
+  # Take rclone from conda-forge, because Debian builds it without `serve s3`.
   ensure_from_conda rclone 1.73.3 rclone rclone
   ensure_from_conda mc "$conda_mc_version" minio-client mc
   ensure_test_ceph

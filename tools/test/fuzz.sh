@@ -1,6 +1,7 @@
 #!/bin/sh
-# The long form of the damage tests: damaged databases, logs, deltas, archives, documents and compressed objects, seed after seed until the time is over.
-# tools/test/fuzz.sh --minutes 60 --seed 7. Ends at the first failure and names its seed, which repeats it: ETCD_OPS_TEST_SEED=7 bin/test damage.
+# Runs the damage tests with one seed after another until the time is up: tools/test/fuzz.sh --minutes 60 --seed 7. The tests read damaged
+# databases, logs, deltas, archives, documents and compressed objects. The script stops at the first failure and prints its seed. To repeat
+# that failure, run ETCD_OPS_TEST_SEED=7 bin/test damage.
 set -eu
 
 self=$0

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** An age, and no count, so that the many runs in search of a fault cannot push out the one that showed it. */
+/** How long logs are kept. The limit is an age, not a count, so that many attempts to reproduce a failure cannot evict its logs. */
 const KEPT_MS = 30 * 24 * 3_600_000;
 
-/** Names the folder for the logs of this run, which only a failure creates, and removes those of old runs. */
+/** Returns the path of this run's log folder, which is created only if a test fails. Also deletes the log folders of old runs. */
 export function newLogFolder(parent: string, now = new Date()): string {
   for (const name of existsSync(parent) ? readdirSync(parent) : []) {
     const changedMs = statSync(join(parent, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity;

@@ -1,7 +1,7 @@
 # Sourced by bin/test.
 
-# Prints a new temporary folder in memory, or nothing where there is none to be had. The quick tests write many small files, and on a disk
-# they wait for syncing and removing them. In a container, /dev/shm is often small and may not hold programs.
+# Creates a temporary folder in memory and prints its path, or prints nothing if that is not possible. The quick tests write many small
+# files, which are slow to sync and delete on a disk. In a container, /dev/shm is often too small, or does not allow programs to run.
 make_memory_folder() {
   free_kb=$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }')
   [ "${free_kb:-0}" -ge 4000000 ] && folder=$(mktemp -d /dev/shm/etcd-ops-test.XXXXXX 2>/dev/null) || return 0

@@ -1,6 +1,6 @@
 /**
- * The files that only `bin/test --nightly` runs, unless a filter names them. Beside each stands a test that keeps its feature in `.ci/run`,
- * against real parts. All are below `test/src`.
+ * The test files that only `bin/test --nightly` runs, unless a filter selects them. Each maps to a test that still covers the same feature
+ * against real servers in `.ci/run`. All paths are relative to `test/src`.
  */
 export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'backup/dispute.e2e': 'backup/cloned-host.e2e',

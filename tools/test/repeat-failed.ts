@@ -1,23 +1,23 @@
 import { kindOfTest } from './test-tiers.ts';
 import type { FileResult, TestTotals } from './test-totals.ts';
 
-/** More files than this point to a common cause, and no longer to chance. */
+/** If more files than this fail, they probably have a common cause, so none is retried. */
 const UNSTEADY_FILES_MAX = 3;
 const REPEATS = 2;
 
-/** One start of vitest. */
+/** The result of one vitest run. */
 export interface Attempt extends TestTotals {
   readonly exitCode: number;
 }
 
-/** What became of a failed file of the slow tier. An unsteady one has the result of its last repeat. */
+/** The outcome of retrying a failed file of the slow tier. An unsteady (flaky) file has the result of its last retry. */
 export type Repeated =
   | { readonly verdict: 'unsteady'; readonly result: FileResult }
   | { readonly verdict: 'failed'; readonly why: string; readonly again?: Attempt };
 
 type RunAlone = (path: string) => Promise<Attempt>;
 
-/** Runs each failed file of the slow tier again where that can excuse it, and returns the verdicts by path. */
+/** Retries each failed file of the slow tier if the environment may have caused the failure. Returns the outcomes by path. */
 export async function repeatFailed(first: Attempt, runAlone: RunAlone): Promise<Map<string, Repeated>> {
   const verdicts = new Map<string, Repeated>();
   if (first.state !== 'finished') return verdicts;

@@ -1,18 +1,18 @@
-// Finds all processes of a run. Tests start programs with other variables, as other users and in sessions of their own, and a parent may
-// be dead. A resource limit survives all that, so each run marks its processes with a value of RLIMIT_RSS, which has had no effect since
-// Linux 2.4.30 (getrlimit(2)). Without /proc, only the process group of the run is known.
+// Finds all processes of a test run. Tests start programs with other environment variables, as other users and in separate sessions, and a
+// parent may have exited. A resource limit is inherited in all these cases. So each run marks its processes with a unique value of
+// RLIMIT_RSS, which has had no effect since Linux 2.4.30 (getrlimit(2)). Without /proc, only the run's process group can be found.
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 export const HAS_PROC = existsSync('/proc/self/limits');
 
-/** Returns a limit in KiB, of at least a pebibyte. */
+/** Returns a new mark: an RLIMIT_RSS value in KiB, of at least one pebibyte. */
 export function newMark(): number {
   return randomInt(2 ** 40, 2 ** 42);
 }
 
-/** Starts a command as the leader of a new process group. It and all that it starts have the mark. */
+/** Starts a command as the leader of a new process group. The command and all its descendants have the mark. */
 export function spawnMarked(mark: number, command: readonly string[], options: SpawnOptions): ChildProcess {
   const script = `${HAS_PROC ? `ulimit -S -m ${mark}; ` : ''}exec "$@"`;
   return spawn('/bin/sh', ['-c', script, 'sh', ...command], { ...options, detached: true });
@@ -26,12 +26,12 @@ export function markedProcesses(mark: number): number[] {
     .filter((pid) => pid > 0 && limit.test(readProc(pid, 'limits')) && stateOf(pid) !== 'Z');
 }
 
-/** Returns the letter of proc_pid_status(5), such as T for a stopped process and Z for one that has ended. */
+/** Returns the state letter of a process from proc_pid_status(5), such as T for stopped and Z for a zombie. */
 export function stateOf(pid: number): string | undefined {
   return /^State:\s+(\w)/m.exec(readProc(pid, 'status'))?.[1];
 }
 
-/** Returns a file of a process, which is empty once the process is gone. */
+/** Returns the content of /proc/<pid>/<name>, or an empty string if the process has exited. */
 export function readProc(pid: number, name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'utf8');
@@ -40,11 +40,11 @@ export function readProc(pid: number, name: string): string {
   }
 }
 
-/** A negative number names a process group. */
+/** Sends a signal to a process if it still exists. A negative `pid` means a process group. */
 export function signalIfAlive(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has ended in between.
+    // The process has already exited.
   }
 }

@@ -222,7 +222,7 @@ describe('a slow file that fails only once', () => {
 });
 
 describe('the processes of a run', skipFor(HAS_PROC ? undefined : 'this system has no /proc'), () => {
-  // The orphan has neither the variables nor the session of the run. Only root can make the mount.
+  // The orphan process has neither the environment variables nor the session of the run. The mount succeeds only as root.
   const leave = `execSync('mkdir kept "$TMPDIR/a b" && touch kept/file; mount --bind kept "$TMPDIR/a b";' +
     'env -i setsid sleep 600 & echo $! >part; mv part orphan', { stdio: 'ignore' });`;
 

@@ -1,5 +1,5 @@
 // node tools/test/run-tests.ts <temporary folder>... -- <argument of bin/test>...
-// The second half of bin/test, once all is fetched. It runs vitest, judges the result, and removes the folders.
+// bin/test runs this script after fetching all programs. It runs vitest, evaluates the result, and deletes the temporary folders.
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { newLogFolder } from './kept-logs.ts';
@@ -18,7 +18,7 @@ const given = process.argv.slice(process.argv.indexOf('--') + 1);
 const isRelease = Boolean(process.env['ETCD_OPS_TEST_RELEASE']);
 const isStrict =
   isRelease || Boolean(process.env['ETCD_OPS_TEST_STRICT']) || Boolean(process.env['ETCD_OPS_TEST_NIGHTLY']);
-/** `.ci/run` collects the ends of its steps in this file. */
+/** The file in which `.ci/run` collects the summary of each step. */
 const closingFile = process.env['ETCD_OPS_TEST_TOTALS'] || undefined;
 const logs = newLogFolder(resolve('.tools', 'test-logs'));
 const args = vitestArguments(given);
@@ -38,12 +38,12 @@ async function runAndJudge(): Promise<Verdict> {
 function endWithCaller(runs: VitestRuns): void {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(signal, () => runs.interrupt(signal));
   if (closingFile === undefined) return;
-  // A `.ci/run` that is killed cannot pass that on. Other callers may leave on purpose, as with nohup.
+  // Stop if `.ci/run` dies, because it cannot forward SIGKILL. Other callers are not watched, because they may exit on purpose (nohup).
   const parent = process.ppid;
   setInterval(() => process.ppid !== parent && runs.interrupt('SIGHUP'), PARENT_POLL_MS).unref();
 }
 
-/** Returns the first round that fails, or else the last. */
+/** Runs the rounds of `--stress`. Returns the first round that fails, or the last round if all pass. */
 async function stress(runs: VitestRuns): Promise<Attempt> {
   for (let round = 1; ; round++) {
     console.log(`round ${round} of ${STRESS_ROUNDS}`);
@@ -54,14 +54,14 @@ async function stress(runs: VitestRuns): Promise<Attempt> {
 
 async function runAlone(runs: VitestRuns, path: string): Promise<Attempt> {
   console.log(`repeating ${path} alone`);
-  // Only vitest knows which words are the values of options, and which choose files.
+  // Use vitest's parser, because only vitest can distinguish option values from file filters.
   const { parseCLI } = await import('vitest/node');
   const filtersIn = (words: number): number => parseCLI(['vitest', 'run', ...args.slice(0, words)]).filter.length;
   const options: string[] = [];
   let filters = 0;
   for (const [index, word] of args.entries()) {
     if (!word.startsWith('-') && filtersIn(index + 1) > filters) filters += 1;
-    // The coverage of one file would replace that of the run.
+    // Drop `--coverage`, because the coverage of one retried file would overwrite the coverage of the whole run.
     else if (word !== '--coverage') options.push(word);
   }
   return await runs.run([resolve(path), ...options]);

@@ -4,21 +4,23 @@ import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HAS_PROC, markedProcesses, readProc, signalIfAlive, stateOf } from './run-processes.ts';
 
-/** Most stalls are short and change the order of events. The longest outlast each limit of the product that tests do not stretch enough. */
+/**
+ * Most stalls are short, and only reorder events. The longest stalls trigger any product timeout that the tests have not extended enough.
+ */
 const STALLS_MS = [50, 100, 100, 200, 200, 500, 500, 1_000, 2_000, 6_000];
 const PAUSE_MS_MAX = 500;
 const WORDS_SHOWN = 3;
 
 /**
- * Stops one process of a run after the other for a random time, until the signal is aborted. A seed would repeat nothing, because the
- * processes differ from moment to moment.
- * @returns a line for each stall, with its time as the servers' logs have it.
+ * Pauses one process of a test run after another, each for a random time, until the signal is aborted. There is no seed, because the set of
+ * processes keeps changing, so a seed could not reproduce a run.
+ * @returns a line for each stall, with a timestamp in the same format as in the server logs.
  */
 export async function stallAtRandom(mark: number, leader: number, signal: AbortSignal): Promise<string[]> {
   const sleep = (ms: number): Promise<void> => delay(ms, undefined, { signal }).catch(() => undefined);
   const stalls: string[] = [];
   while (!signal.aborted) {
-    // The leader is vitest itself, and a shell only waits for other programs.
+    // Skip the group leader, which is vitest itself, and shells, which only wait for other programs.
     const candidates = HAS_PROC
       ? markedProcesses(mark).filter((pid) => pid !== leader && readProc(pid, 'comm') !== 'sh\n')
       : [-leader];
@@ -33,12 +35,12 @@ export async function stallAtRandom(mark: number, leader: number, signal: AbortS
   return stalls;
 }
 
-/** Stops a process while `wait` runs. One that a test has stopped, before or meanwhile, stays stopped. Returns false if it was before. */
+/** Pauses a process while `wait` runs. If a test also pauses the process, it stays paused. Returns false if it was already paused. */
 export async function stall(pid: number, wait: () => Promise<unknown>): Promise<boolean> {
   if (stateOf(pid) === 'T' || isStopPending(pid)) return false;
   signalIfAlive(pid, 'SIGSTOP');
   await wait();
-  // A second SIGSTOP stays pending while the process stands.
+  // If a test has sent its own SIGSTOP in the meantime, that signal is still pending. Do not resume the process in that case.
   if (!(stateOf(pid) === 'T' && isStopPending(pid))) signalIfAlive(pid, 'SIGCONT');
   return true;
 }

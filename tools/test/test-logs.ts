@@ -3,9 +3,9 @@ import { subscribe } from 'node:diagnostics_channel';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-/** The end of each log is kept, in whole chunks. */
+/** Only this many bytes at the end of each log are kept, in whole chunks. */
 const LOG_BYTES_MAX = 1024 * 1024;
-/** A test may run thousands of short commands. */
+/** The maximum number of exited processes whose logs are kept. A test may run thousands of short commands. */
 const ENDED_MAX = 100;
 
 interface ProcessLog {
@@ -23,7 +23,7 @@ subscribe('child_process', (message) => {
   child.once('spawn', () => follow(child));
 });
 
-/** Servers and commands log to standard error. A listener for `data` would take it from a test that reads later, so `push` is wrapped. */
+/** Records a child's standard error. It wraps `push`, because a `data` listener would consume output that a test reads later. */
 function follow(child: ChildProcess): void {
   const { stderr } = child;
   if (stderr === null) return;
@@ -49,8 +49,8 @@ export function forgetEndedProcesses(): void {
 }
 
 /**
- * Writes one file for each process that runs, or has ended since `forgetEndedProcesses`. Those that still run sort last.
- * @returns false when none has logged anything.
+ * Writes a log file for each process that is running or has exited since `forgetEndedProcesses`. Running processes sort last.
+ * @returns false if no process has logged anything.
  */
 export function writeProcessLogs(directory: string): boolean {
   const logs = [...ended, ...running].filter(({ bytes }) => bytes > 0);

@@ -5,8 +5,8 @@ import { importsOf } from '../../test/src/tidy/imports.ts';
 import { isQuickWithServers, kindOfTest } from './test-tiers.ts';
 
 /**
- * Patterns that show that a test, or a file it imports from its own package, needs a program. `servers` are all versions of etcd and NATS;
- * the quick tier needs only one of each, which is `server`.
+ * Patterns that show which programs a test needs. They are matched against the test file and the files that it imports from its own
+ * package. `servers` means all versions of etcd and NATS. The quick tier needs only one version of each, which is called `server`.
  */
 const NEEDS = {
   servers:
@@ -27,7 +27,10 @@ const NEEDS = {
 } as const;
 export type Need = keyof typeof NEEDS | 'server';
 
-/** Tests with real servers start them through many helpers, so they always need them. The quick tier needs no other program. */
+/**
+ * Returns the programs that these test files need. Tests against real servers always need `servers`, because they start them through many
+ * different helpers. The quick tier needs only `server`.
+ */
 export function needsOf(tests: readonly string[]): Need[] {
   const slow = tests.filter((test) => kindOfTest(test).isLight !== true);
   const texts = new Map<string, string>();

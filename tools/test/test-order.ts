@@ -1,12 +1,12 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isQuickWithServers } from './test-tiers.ts';
 
-/** These files are short, because a drill elsewhere does their work, and each runs for minutes. */
+/** Matches test files that are small but run for minutes, because they call a drill that is defined elsewhere. */
 const DRILLS = /\/(?:drill\.e2e|recipes\.e2e|undelete\.chaos|mirror\.chaos|storm\.chaos)\.test\.ts$/;
 
 /**
- * Without the times of an earlier run, vitest begins with the largest files. A drill, or a quick test with servers, would then come
- * last, and the other workers would wait for it.
+ * Starts the long-running test files first. Without timings from an earlier run, vitest starts with the largest files. A drill, or a quick
+ * test with servers, would then start last, and the other workers would wait for it.
  */
 export class DrillsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node';
 
-/** Where the output is no terminal, a run prints this many lines of progress. */
+/** If the output is not a terminal, a run prints this many lines of progress. */
 const PROGRESS_LINES = 10;
-/** A failure shows the end of the logs of its newest processes. The whole logs stay in their folder. */
+/** A failure prints the end of the logs of this many of the test's newest processes. The complete logs stay in the log folder. */
 const LOGS_SHOWN = 4;
 const LOG_LINES_SHOWN = 10;
 const LOG_COLUMNS_SHOWN = 300;
@@ -64,7 +64,7 @@ export class ProgressReporter implements Reporter {
 }
 
 interface Failure {
-  /** Absent when the file itself failed, or the set-up of a suite. */
+  /** The name of the test. It is absent if the file itself, or the set-up of a suite, failed. */
   readonly test?: string;
   readonly errors: readonly SerializedError[];
   readonly logs: string | undefined;

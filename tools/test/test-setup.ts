@@ -1,4 +1,4 @@
-// Runs before each test file: keeps the logs of the servers and commands of a test, or of a set-up, that failed.
+// Runs before each test file. When a test or a set-up fails, saves the logs of the servers and commands that it started.
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -8,13 +8,13 @@ import { forgetEndedProcesses, writeProcessLogs } from './test-logs.ts';
 
 const LOGS = process.env['ETCD_OPS_TEST_LOG_DIR'] ?? join(import.meta.dirname, '..', '..', '.tools', 'test-logs');
 
-// The product names real paths, and the temporary folder of macOS lies behind a link.
+// Resolve symlinks in TMPDIR, because etcd-ops prints real paths and the temporary folder of macOS is behind a symlink.
 process.env['TMPDIR'] = realpathSync(tmpdir());
 expect.addEqualityTesters([equalBytes]);
 forgetEndedProcesses();
 
 beforeEach(({ task, onTestFailed }) => {
-  // A suite whose set-up failed has no hook after it, so its logs are taken before the next test, or at the end of the file.
+  // No hook runs after a suite whose set-up failed, so its logs are saved before the next test, or at the end of the file.
   keepLogsOfFailedSetUp(task.file);
   forgetEndedProcesses();
   onTestFailed(() => keepLogs(task));

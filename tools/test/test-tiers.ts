@@ -4,7 +4,7 @@ export interface TestKind {
   readonly name: string;
   readonly suffix: string;
   readonly tier: 'quick' | 'slow';
-  /** It needs only what the quick tier has, and so runs with the settings and the versions of that tier. */
+  /** Set if these tests need only the programs of the quick tier. They then run with the settings and server versions of that tier. */
   readonly isLight?: true;
 }
 
@@ -20,22 +20,22 @@ export const TEST_KINDS: readonly TestKind[] = [
 const OWN_FLAGS = new Set(['--quick', '--slow', '--all', '--nightly', '--oldest', '--newest', '--stress']);
 
 /**
- * Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. The
- * `.path` tests count, too, because they have the same servers.
+ * Returns true for a `.quick` or `.path` test, both of which use the servers of the quick tier. `.quick` tests have no vitest project of
+ * their own, because each project starts new workers that load all modules again.
  */
 export function isQuickWithServers(path: string): boolean {
   return path.endsWith('.quick.test.ts') || path.endsWith('.path.test.ts');
 }
 
-/** The suffix of unit tests ends all other suffixes, too, so the longest one decides. */
+/** Returns the kind of a test file. The longest matching suffix decides, because every suffix ends in `.test.ts`. */
 export function kindOfTest(path: string): TestKind {
   const matching = TEST_KINDS.filter(({ suffix }) => path.endsWith(suffix));
   return matching.toSorted((left, right) => right.suffix.length - left.suffix.length)[0]!;
 }
 
 /**
- * Turns the arguments of `bin/test` into those of vitest. Without a tier it chooses the quick tier, unless a filter or a
- * project is named: whoever names a test wants it from either tier.
+ * Converts the arguments of `bin/test` into vitest arguments. The default is the quick tier. If a filter or a project is given without a
+ * tier, matching tests of both tiers run.
  */
 export function vitestArguments(given: readonly string[]): string[] {
   const passed = given.filter((word) => !OWN_FLAGS.has(word));
@@ -50,7 +50,7 @@ export function vitestArguments(given: readonly string[]): string[] {
   return [...kinds.map(({ name }) => `--project=${name}`), ...nightly, ...passed];
 }
 
-// Prints them quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
+// Prints the vitest arguments, quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
 if (import.meta.main) {
   const quoted = vitestArguments(process.argv.slice(2)).map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`);
   console.log(quoted.join(' '));

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What the reporter in vitest passes to the runner. `running` remains when a run crashed or was interrupted. */
+/** The results that the vitest reporter passes to the runner. The state stays `running` if a run crashed or was interrupted. */
 export interface TestTotals {
   readonly state: 'running' | 'finished';
   readonly files: readonly FileResult[];
@@ -11,7 +11,7 @@ export interface TestTotals {
 
 export interface FileResult {
   readonly path: string;
-  /** Its time, with the loading of its imports. */
+  /** The duration of the test file, including the time to load its imports. */
   readonly ms: number;
   readonly passed: number;
   readonly skips: readonly { readonly test: string; readonly reason: string }[];
@@ -21,13 +21,13 @@ export interface FileResult {
 export interface TestFailure {
   /** Absent for a failure outside a test: a file that does not load, a set-up, or an unhandled rejection. */
   readonly test?: string | undefined;
-  /** All its errors, with their differences, stacks and causes. */
+  /** All errors of the failure, with their diffs, stack traces and causes. */
   readonly error: string;
-  /** Whether all its errors come from the environment, so that its file may be repeated. */
+  /** True if all the errors come from the environment, so that the test file may be retried. */
   readonly isOfEnvironment: boolean;
-  /** The folder with the logs of its processes. */
+  /** The folder with the logs of the processes that the test started. */
   readonly logs?: string | undefined;
-  /** The machine's load average of one minute, when its file ended. */
+  /** The machine's one-minute load average when the test file finished. */
   readonly load: number;
 }
 
@@ -35,7 +35,7 @@ export const emptyTotals: TestTotals = { state: 'running', files: [], troubles: 
 
 const TOTALS_FILE = 'totals.json';
 const HANGS_FILE = 'hangs.txt';
-/** `not_fetched` of tools/launch/bootstrap.sh writes it. */
+/** The list of failed downloads, which `not_fetched` in tools/launch/bootstrap.sh writes. */
 const NOT_FETCHED_FILE = 'not-fetched.txt';
 
 export function writeTotals(directory: string, totals: TestTotals): void {
@@ -44,7 +44,7 @@ export function writeTotals(directory: string, totals: TestTotals): void {
   renameSync(`${path}.part`, path);
 }
 
-/** Reads the totals of a run. One that failed before vitest started has empty ones. */
+/** Reads the totals of a run. They are empty if the run failed before vitest started. */
 export function readTotals(directory: string): TestTotals {
   try {
     return JSON.parse(readFileSync(join(directory, TOTALS_FILE), 'utf8')) as TestTotals;
@@ -53,7 +53,7 @@ export function readTotals(directory: string): TestTotals {
   }
 }
 
-/** A worker that hangs can no longer tell vitest what it runs, so its watchdog leaves a line in the folder of the report. */
+/** Records a hung test in the report folder. The watchdog calls this, because a hung worker cannot report to vitest. */
 export function recordHang(directory: string, line: string): void {
   appendFileSync(join(directory, HANGS_FILE), `${line}\n`);
 }

@@ -88,7 +88,7 @@ test('the five slowest files of a larger run are named', () => {
   ]);
 });
 
-/** A repeat passes once the given ones are used up. */
+/** Evaluates a run whose retries have the results in `given`. Any further retry passes. */
 async function judgeRepeated(first: Attempt, ...given: Attempt[]) {
   let repeats = 0;
   const repeated = await repeatFailed(first, (path) => Promise.resolve(given[repeats++] ?? run(good(path))));

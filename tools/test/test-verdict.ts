@@ -18,12 +18,12 @@ export interface Verdict {
   readonly green: boolean;
   /** The slowest files, and the reasons of skips. */
   readonly details: readonly string[];
-  /** What somebody has to mend. `.ci/run` prints it again at its end. */
+  /** The problems that need to be fixed. `.ci/run` prints them again at the end of its output. */
   readonly findings: readonly string[];
   readonly totals: string;
 }
 
-/** Turns a run into its summary. It is green only when the totals prove it. */
+/** Returns the summary of a run. The run passes only if its totals show that it succeeded. */
 export function judge(first: Attempt, circumstances: Circumstances = {}): Verdict {
   const { repeated, failedDownloads = [], isStrict = false, isRelease = false } = circumstances;
   const files = first.files.map((file) => {
@@ -85,7 +85,7 @@ function failuresOf(label: string, { path, failures }: FileResult): string[] {
   });
 }
 
-/** Further lines are indented, so that none of an error can be taken for the totals. */
+/** Formats one entry of the summary. Continuation lines are indented, so that a line of an error cannot be mistaken for the totals. */
 function entry(label: string, text: string): string {
   return `${label}: ${text.replaceAll('\n', '\n  ')}`;
 }
@@ -96,7 +96,7 @@ function slowestFiles(files: readonly FileResult[]): string[] {
   return ['slowest files:', ...slowest.map(({ path, ms }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${path}`)];
 }
 
-/** Returns one line for each reason, which names the files if there are few. */
+/** Returns one line for each skip reason. The line lists the test files if there are only a few. */
 function skipsByReason(files: readonly FileResult[]): string[] {
   const all = files.flatMap(({ path, skips }) => skips.map(({ reason }) => ({ reason, name: basename(path) })));
   return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, tests]) => {

@@ -1,5 +1,5 @@
-// Runs before each test file. The timeouts of vitest need the event loop, and do not cover the loading of a file. So another thread ends a
-// worker that stays in an endless loop or in an import, and names what it was running.
+// Runs before each test file. Vitest's timeouts need a working event loop, and do not cover the loading of a file. So a separate thread
+// kills a worker that is stuck in an endless loop or an import, and reports what the worker was running.
 import { relative } from 'node:path';
 import { setInterval } from 'node:timers';
 import { Worker } from 'node:worker_threads';
@@ -23,24 +23,24 @@ class Watchdog {
     this.#thread.unref();
   }
 
-  /** The step must be followed by the next one in time. */
+  /** Kills the worker unless the next step begins within this step's timeout. */
   expectEnd(step: Heartbeat): void {
     this.#timer?.close();
     this.#thread.postMessage(step, []);
   }
 
-  /** The step may go on for as long as the event loop turns. */
+  /** Lets the step run for as long as the event loop is not blocked. */
   expectHeartbeats(step: Heartbeat): void {
     this.expectEnd(step);
     this.#timer = setInterval(() => this.#thread.postMessage(step, []), HEARTBEAT_INTERVAL_MS).unref();
   }
 }
 
-// This module is evaluated again for each file of a worker.
+// Keep one watchdog per worker, although this module is evaluated again for each test file.
 const watchdog = ((globalThis as { testWatchdog?: Watchdog }).testWatchdog ??= new Watchdog());
 const file = relative(process.cwd(), expect.getState().testPath ?? '');
 const timeoutMs = inject('hangTimeoutMs');
-// The fixtures also serve the drills, so they cannot ask vitest.
+// Pass the timeout in an environment variable. The fixtures cannot get it from vitest, because the drills use them without vitest.
 process.env['ETCD_OPS_TEST_TIMEOUT_MS'] = String(timeoutMs);
 
 watchdog.expectEnd({ name: file, timeoutMs });

@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';
 
-/** Shorter tests would only lengthen the table. */
+/** Tests that are faster than this are omitted, to keep the table short. */
 const TEST_MS_MIN = 2_000;
 
 /** Writes a table with a row for each file and for each long test. On two cores, the processor time decides how long a run takes. */

@@ -36,7 +36,7 @@ export class TotalsReporter implements Reporter {
 
   onTestModuleEnd(module: TestModule): void {
     this.#ended.set(module.id, this.#resultOf(module));
-    // A run that is ended for taking too long still reports what had passed and failed.
+    // Write the totals after each file, so that a run that is killed for taking too long still reports what passed and failed.
     writeTotals(this.#directory, { ...emptyTotals, files: [...this.#ended.values()] });
   }
 
@@ -46,7 +46,7 @@ export class TotalsReporter implements Reporter {
     );
     const files = modules.map((module) => {
       const result = this.#ended.get(module.id) ?? this.#resultOf(module);
-      // An unhandled error is a crash, whatever its code.
+      // An unhandled error counts as a crash and is never retried, whatever its error code.
       const others = (errorsByFile.get(module) ?? []).map((error) => ({
         ...failureOf([error]),
         isOfEnvironment: false,
@@ -80,7 +80,7 @@ export class TotalsReporter implements Reporter {
     return { path, ms: collectDuration + duration, passed: tests('passed').length, skips, failures };
   }
 
-  /** Vitest marks tests excluded by a name filter as skipped; they were not requested, so they are not counted. */
+  /** Returns false for a test that a name filter excludes. Vitest marks such tests as skipped, but they should not be counted. */
   #isWanted(test: TestCase): boolean {
     return this.#nameFilter === undefined || this.#nameFilter.test(test.fullName);
   }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { findBinaries, toolsDirectory } from '../../packages/local-servers/src/binaries.ts';
 
-/** Returns a line with the servers that a test gets unless it names a version, and then the others that this run could see. */
+/** Returns a line with the server versions that tests use by default, followed by the other versions that are available to this run. */
 export function describeVersions(given: readonly string[]): string {
   const servers = (['etcd', 'nats-server'] as const).map((name) =>
     findBinaries(name).map(({ version }) => `${name} ${version}`),

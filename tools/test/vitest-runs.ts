@@ -11,7 +11,7 @@ import { readTotals } from './test-totals.ts';
 
 const VITEST = join(import.meta.dirname, '..', '..', 'node_modules', 'vitest', 'vitest.mjs');
 
-/** Starts vitest, once or several times. Nothing of one start runs beside the next, or outlives this process. */
+/** Runs vitest once or several times. All processes of a run are killed before the next run starts, and when this process exits. */
 export class VitestRuns implements AsyncDisposable {
   readonly #mark = newMark();
   readonly #folders: readonly string[];
@@ -22,7 +22,7 @@ export class VitestRuns implements AsyncDisposable {
   #starts = 0;
   #interruption: NodeJS.Signals | undefined;
 
-  /** The temporary folders are removed at the end. The first one takes the reports. */
+  /** The temporary `folders` are deleted at the end. Reports are written to the first folder. */
   constructor(folders: readonly string[], logs: string) {
     this.#folders = folders;
     this.#logs = logs;
@@ -31,12 +31,12 @@ export class VitestRuns implements AsyncDisposable {
     this.#cleaned = once(this.#cleaner, 'exit');
   }
 
-  /** The exit code of a shell for the signal that has interrupted the run. */
+  /** The exit code that a shell would report for the signal that interrupted the run. */
   get interruptedWith(): number | undefined {
     return this.#interruption && exitCodeOf(this.#interruption);
   }
 
-  /** Ends the present start at once, and lets no further one begin. */
+  /** Stops the current vitest run immediately, and prevents further runs. */
   interrupt(signal: NodeJS.Signals): void {
     this.#interruption ??= signal;
     this.#vitest?.kill('SIGKILL');
@@ -59,7 +59,7 @@ export class VitestRuns implements AsyncDisposable {
     ended.abort();
     const stalls = await stalling;
     await endLeftovers(this.#mark, vitest.pid, this.#folders);
-    // The number of the group may now go to somebody else.
+    // Make the clean-up process forget the process group, because its id can now be reused by an unrelated process.
     this.#cleaner.stdin!.write('\n');
     const attempt = {
       ...readTotals(report),

@@ -1,5 +1,6 @@
-// Node deprecates `url.parse` only outside node_modules (DEP0169), and the bundle has ali-oss, which calls it, in another folder. The
-// sources run in the test's own process, where such a call of ours still fails.
+// Suppresses the deprecation warning for `url.parse` (DEP0169) in the bundled program. ali-oss calls that function, and Node warns about
+// calls from outside node_modules, which includes the bundle. Such a call in our own code still fails, because tests also run the sources
+// directly.
 const emitWarning = process.emitWarning.bind(process) as (...args: unknown[]) => void;
 
 if (process.argv[1]?.endsWith('/lib/main.js') === true) {

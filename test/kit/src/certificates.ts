@@ -16,7 +16,7 @@ export interface CertificateFiles {
 
 export interface Authority {
   caFile: string;
-  /** For server and client alike. */
+  /** Issues a certificate that is valid for both a server and a client. */
   issue(name: string, options?: { subjectAltName?: string; expired?: boolean }): CertificateFiles;
 }
 
@@ -64,7 +64,7 @@ function extension(extnID: string, value: object, critical = false): x509.Extens
   return new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 }
 
-/** Returns a certificate as PEM. It ends in a year, or ended yesterday. */
+/** Returns a certificate as PEM. It expires in a year or, for tests of expiry, expired yesterday. */
 function certify(
   subject: Party,
   { issuer, extensions, expired }: { issuer: Party; extensions: x509.Extension[]; expired: boolean },
@@ -73,7 +73,7 @@ function certify(
   const publicKey = subject.publicKey.export({ type: 'spki', format: 'der' });
   const tbsCertificate = new x509.TBSCertificate({
     version: x509.Version.v3,
-    // Go refuses a negative serial number, which the first byte rules out.
+    // The first byte keeps the serial number positive, because Go rejects a negative one.
     serialNumber: Uint8Array.of(1, ...randomBytes(15)).buffer,
     signature: ECDSA_WITH_SHA256,
     issuer: issuer.name,

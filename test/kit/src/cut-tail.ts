@@ -2,8 +2,8 @@ import { readdir, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * Removes the last bytes of the newest block file of the given streams, while nats-server is stopped: acknowledged but unsynced data that a
- * power failure may lose. Returns how many streams lost something.
+ * Simulates a power failure that loses acknowledged but unsynced data. It truncates the newest block file of each given stream, while
+ * nats-server is stopped. Returns the number of streams that lost data.
  */
 export async function cutTail(
   storeDir: string,

@@ -3,11 +3,11 @@ import { createServer, connect, type Server, type Socket } from 'node:net';
 import { Transform } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Faults of the proxy; may be changed at any time, also for open connections. */
+/** The faults that the proxy injects. They can be changed at any time, and also apply to open connections. */
 export interface Faults {
-  /** Each chunk is held back this long, in both directions. */
+  /** Each chunk is delayed by this long, in both directions. */
   delayMs: number;
-  /** At most this many bytes a second and direction; 0 = no limit. */
+  /** The bandwidth limit for each direction, in bytes per second. 0 means no limit. */
   bytesPerSecondMax: number;
   /** Connections stay open, but nothing passes: a network that drops packets. */
   blackHole: boolean;
@@ -17,7 +17,7 @@ export interface Faults {
 
 export interface FaultProxy extends AsyncDisposable {
   readonly port: number;
-  /** `http://127.0.0.1:PORT`: for an endpoint. */
+  /** The URL of the proxy, `http://127.0.0.1:PORT`, for use as an endpoint. */
   readonly url: string;
   readonly faults: Faults;
   readonly connectionCount: number;

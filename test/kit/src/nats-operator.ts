@@ -1,6 +1,6 @@
 import { nkeys } from 'nats';
 
-/** The part of the key library that the client re-exports without types. */
+/** The part of the nkeys library that is used here. The NATS client re-exports it without types. */
 interface KeyPair {
   getSeed(): Uint8Array;
   getPublicKey(): string;
@@ -45,7 +45,7 @@ const ACCOUNT_LIMITS = {
   consumer: -1,
 };
 
-/** Source of the format: nats-server's own `github.com/nats-io/jwt/v2`; a JWT signed by an nkey, claims of version 2. */
+/** Creates an operator and its accounts. Each JWT is signed by an nkey and has version 2 claims, as in `github.com/nats-io/jwt/v2`. */
 export function createNatsOperator({ accounts, shown = [] }: NatsOperatorOptions): NatsOperator {
   const operator = keys.createOperator();
   const pairs = new Map([...accounts, 'SYS'].map((name) => [name, keys.createAccount()] as const));

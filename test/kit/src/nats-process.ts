@@ -5,10 +5,10 @@ import { eventually, ServerStartError, spawnGuarded, type GuardedProcess, type T
 
 const START_MS_MAX = 60_000;
 
-/** For a test's own connection, so that a machine that stalls for seconds causes no failure. */
+/** Options for a test's own NATS connection. The long timeout prevents failures when the machine stalls for a few seconds. */
 export const PATIENT = { requestTimeoutMs: 30_000 } as const;
 
-/** Access for readiness checks, where the server requires credentials. */
+/** The credentials for readiness checks, if the server requires any. */
 export type NatsAccess = Pick<ConnectionOptions, 'user' | 'pass' | 'tls'> & { nkeySeed?: string; creds?: string };
 
 /** A real nats-server with JetStream. Port and store stay the same over restarts. */
@@ -16,19 +16,22 @@ export interface TestNats extends AsyncDisposable {
   readonly url: string;
   readonly storeDir: string;
   readonly pid: number;
-  /** SIGTERM, and waits for the end. */
+  /** Sends SIGTERM, and waits until the server exits. */
   stop(): Promise<void>;
-  /** SIGKILL, and waits for the end. */
+  /** Sends SIGKILL, and waits until the server exits. */
   kill(): Promise<void>;
-  /** Starts it again on the same port and store; resolves when it answers. */
+  /** Restarts the server with the same port and store. Resolves when the server responds. */
   start(): Promise<void>;
-  /** SIGSTOP: the server exists but does not answer. Resolves when it has stopped. */
+  /** Sends SIGSTOP, so that the process exists but does not respond. Resolves when the process is paused. */
   pause(): Promise<void>;
   resume(): void;
   log(): string;
 }
 
-/** Without a limit, streams may reserve only three quarters of the free space, and tests would fail on a small disk. */
+/**
+ * Returns the JetStream configuration with an explicit storage limit. By default, streams may reserve only three quarters of the free disk
+ * space, so tests would fail on a small disk.
+ */
 export function jetstreamConfig(storeDir: string, storeBytesMax = 2 ** 44): string {
   return `jetstream { store_dir: ${JSON.stringify(storeDir)}, max_file_store: ${storeBytesMax} }`;
 }
@@ -87,7 +90,10 @@ export class NatsProcess implements TestNats {
     if (this.#process?.running !== true) throw new ServerStartError(`nats-server ended: ${this.log()}`);
   }
 
-  /** Returns before the server answers. Two faults that overlap may both call this, and a second process would hide the first from later ones. */
+  /**
+   * Starts the server unless it is running, without waiting until it responds. Two overlapping faults may both call this method. It starts
+   * only one process, because later faults would affect only the second process.
+   */
   async launch(): Promise<void> {
     if (this.#process?.running === true) return;
     await (this.#spawning ??= this.#spawn().finally(() => (this.#spawning = undefined)));
@@ -100,8 +106,8 @@ export class NatsProcess implements TestNats {
   }
 
   /**
-   * The server listens before JetStream is ready.
-   * @throws Error until then
+   * Checks that JetStream is ready, which happens some time after the server starts listening.
+   * @throws Error if JetStream is not ready yet.
    */
   async answers(): Promise<void> {
     const connection = await connect({

@@ -3,7 +3,7 @@
 import { Socket, type TcpSocketConnectOpts } from 'node:net';
 
 const DEFAULT_PORTS = new Set([2379, 2380, 2381, 4222]);
-/** Tests of pods give each of their own members a further loopback address, with the usual ports. */
+/** Matches the extra loopback addresses on which tests of pods run their own etcd members. The default ports are allowed there. */
 const OWN_ADDRESS = /^127\.(?!0\.[01]\.1$)/;
 
 // oxlint-disable-next-line typescript/unbound-method -- it is called with the socket below
@@ -19,6 +19,6 @@ Socket.prototype.connect = function (this: Socket, ...args: unknown[]): Socket {
   if (!DEFAULT_PORTS.has(Number(port)) || OWN_ADDRESS.test(host)) return Reflect.apply(connect, this, args) as Socket;
   const error = new Error(`connect ECONNREFUSED ${host}:${Number(port)}`);
   setImmediate(() => this.destroy(Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect' })));
-  // Writes wait while a socket connects.
+  // Mark the socket as connecting, so that writes are queued.
   return Object.assign(this, { connecting: true });
 };

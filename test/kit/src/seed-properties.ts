@@ -1,4 +1,4 @@
-// Runs before each test file: properties get the same inputs in every run, and other ones with `ETCD_OPS_TEST_SEED`.
+// Runs before each test file. Property tests get the same inputs in every run, unless `ETCD_OPS_TEST_SEED` sets another seed.
 import fc from 'fast-check';
 
 fc.configureGlobal({

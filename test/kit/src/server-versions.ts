@@ -12,7 +12,10 @@ export function etcdVersions(options?: { withBuilt?: boolean }): string[] {
   return binaries.map(({ version }) => version);
 }
 
-/** Returns one version for each distinct behaviour of etcd. Apart from restores for it, 3.6 behaves like 3.7. */
+/**
+ * Returns the etcd versions that behave differently. 3.6 is omitted if a newer version is tested: it differs from 3.7 only as a restore
+ * target.
+ */
 export function distinctEtcdVersions(): string[] {
   return etcdVersions({ withBuilt: true }).filter(
     (version, index, all) => minorVersion(version) !== '3.6' || index === all.length - 1,

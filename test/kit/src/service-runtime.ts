@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { toolsDirectory } from '@etcd-ops/local-servers';
 
 /**
- * Node flags of bin/etcd-ops and the image for long-running services (docs/operations/monitoring.md, Memory). No helper threads for V8's garbage
- * collector: with many short-lived buffers they cost several times what they save. A small young generation. A garbage collector that
- * `BufferCollector` may call.
+ * The Node flags that bin/etcd-ops and the image use for long-running services (docs/operations/monitoring.md, Memory). They disable the
+ * helper threads of V8's garbage collector, which cost several times what they save when there are many short-lived buffers. They also keep
+ * the young generation small, and expose the garbage collector to `BufferCollector`.
  */
 export const SERVICE_NODE_FLAGS: readonly string[] = [
   '--single-threaded-gc',
@@ -13,7 +13,7 @@ export const SERVICE_NODE_FLAGS: readonly string[] = [
   '--expose-gc',
 ];
 
-/** Returns the environment variables of such a service. */
+/** Returns the environment variables of a long-running service. */
 export function serviceEnvironment(): Record<string, string> {
   return {
     UV_THREADPOOL_SIZE: '16',

@@ -7,8 +7,8 @@ declare module 'vitest' {
 }
 
 /**
- * Options of a suite or a test that is skipped if there is a reason. The summary of the run prints that reason, which vitest's `skipIf`
- * has no place for.
+ * Returns options that skip a suite or a test if `reason` is set. The summary of the run prints the reason, which vitest's `skipIf` cannot
+ * record.
  */
 export function skipFor(reason: string | undefined): Pick<TestOptions, 'skip' | 'meta'> {
   return reason === undefined ? {} : { skip: true, meta: { skipReason: reason } };

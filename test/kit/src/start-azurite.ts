@@ -8,7 +8,7 @@ export interface LocalAzurite extends AsyncDisposable {
   readonly endpoint: string;
   readonly account: string;
   readonly key: string;
-  /** A folder with `storageAccount` and `storageKey`, as Gardener has it. */
+  /** A folder with the files `storageAccount` and `storageKey`, in the format that Gardener uses. */
   readonly credentials: string;
 }
 
@@ -36,7 +36,7 @@ export async function startAzurite(containers: readonly string[]): Promise<Local
   await writeFile(directory.file('credentials', 'storageAccount'), ACCOUNT);
   await writeFile(directory.file('credentials', 'storageKey'), KEY);
   const [port] = await freePorts(1);
-  // Without --disableTelemetry it reports to its maker.
+  // Without --disableTelemetry, Azurite sends telemetry to Microsoft.
   const args = [
     '--blobHost',
     '127.0.0.1',
@@ -62,7 +62,7 @@ export async function startAzurite(containers: readonly string[]): Promise<Local
   return { endpoint, account: ACCOUNT, key: KEY, credentials, [Symbol.asyncDispose]: stop };
 }
 
-/** Source of the signature: "Authorize with Shared Key". */
+/** Creates a container. The request is signed as described in Azure's "Authorize with Shared Key". */
 async function createContainer(endpoint: string, name: string): Promise<void> {
   const headers = { 'x-ms-date': new Date().toUTCString(), 'x-ms-version': '2026-02-06' };
   const named = Object.entries(headers).map(([header, value]) => `${header}:${value}\n`);

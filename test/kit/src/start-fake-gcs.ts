@@ -23,7 +23,7 @@ export async function startFakeGcs(
   const program = findBuiltFile('bin', 'fake-gcs-server');
   if (program === undefined) throw new MissingBinaryError(missingFakeGcs());
   const [port] = await freePorts(1);
-  // By default it listens on every address of the machine.
+  // Set the host, because the emulator listens on all addresses by default.
   const args = [
     '-host',
     '127.0.0.1',

@@ -17,7 +17,7 @@ import {
 export interface MinioUser {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  /** A folder with one file for each of the two values, as `--store-credentials` takes it. */
+  /** A folder with one file for the access key and one for the secret key, in the format of `--store-credentials`. */
   readonly directory: string;
 }
 
@@ -32,7 +32,7 @@ export interface LocalMinio extends AsyncDisposable {
   addUser(name: string, policy: string): Promise<MinioUser>;
 }
 
-/** Only the fetched programs count: on PATH, `mc` is usually the Midnight Commander. */
+/** Finds a program only among the fetched programs, because `mc` on PATH is usually Midnight Commander. */
 function findFetched(name: 'minio' | 'mc'): string | undefined {
   const built = join(toolsDirectory(), 'built');
   const folders = existsSync(built) ? readdirSync(built).toSorted() : [];
@@ -61,7 +61,7 @@ export async function startMinio(): Promise<LocalMinio> {
       HOME: directory.path,
       MINIO_ROOT_USER: root.accessKeyId,
       MINIO_ROOT_PASSWORD: root.secretAccessKey,
-      // Without these it asks its maker for a newer version, and opens a second port.
+      // Without these settings, MinIO checks online for updates and opens a second port.
       MINIO_UPDATE: 'off',
       MINIO_BROWSER: 'off',
     },

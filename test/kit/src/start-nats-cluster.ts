@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { eventually, ServerStartError, findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
 import { jetstreamConfig, NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
-/** How long a node may be missing before it is restarted, and how often that is done. */
+/** How long a node may be missing from the cluster before it is restarted, and the maximum number of restarts. */
 const HEARD_MS_MAX = 10_000;
 const RESTARTS_MAX = 8;
 
@@ -18,18 +18,18 @@ export interface NatsNode {
   name: string;
   port: number;
   storeDir: string;
-  /** Of this node, and of all of them. */
+  /** The route port of this node, followed by the route ports of all nodes. */
   routePort: number;
   routePorts: readonly number[];
   /**
-   * From 2.10 on, a route consists of several connections. Of three servers that started together, one stayed unconnected in one of fifteen
-   * starts.
+   * True from nats-server 2.10 on, where a route is a pool of connections. With pools, one of three servers that started together stayed
+   * unconnected in about one of fifteen starts.
    */
   hasRoutePool: boolean;
 }
 
 export interface StartNatsClusterOptions {
-  /** As of `startNats`. */
+  /** The nats-server version, as in `startNats`. */
   version?: string | undefined;
   access?: NatsAccess;
   /** The configuration of a node; default: the minimum for a cluster. */
@@ -45,7 +45,7 @@ export async function natsClusterOrSkip(
   return startNatsCluster({ version });
 }
 
-/** @throws Error when there is no such nats-server */
+/** Starts a cluster of three servers. @throws Error if that version of nats-server is not installed. */
 export async function startNatsCluster(options: StartNatsClusterOptions = {}): Promise<TestNatsCluster> {
   const binary = findBinary('nats-server', options.version);
   if (binary === undefined) throw new Error(missingBinary('nats-server', options.version));
@@ -80,8 +80,8 @@ export async function startNatsCluster(options: StartNatsClusterOptions = {}): P
 }
 
 /**
- * Waits until the leader knows all three nodes and each of them answers. After a simultaneous start, 2.10 sometimes misses one node, and no
- * stream of three replicas can be placed until that one is restarted (docs/operations/fleet.md).
+ * Waits until the leader lists all three nodes and each node responds. After a simultaneous start, nats-server 2.10 sometimes misses one
+ * node. A stream with three replicas then cannot be created until that node is restarted (docs/operations/fleet.md).
  */
 async function becomeMembers(servers: readonly NatsProcess[], monitorPorts: readonly number[]): Promise<void> {
   for (let restarts = 0; ; restarts++) {

@@ -8,7 +8,7 @@ export interface StartNatsOptions {
   /** Further lines of the configuration, such as `max_payload: 65536`. */
   config?: string;
   access?: NatsAccess;
-  /** What all streams together may reserve. */
+  /** The total storage, in bytes, that all streams may reserve. */
   storeBytesMax?: number;
 }
 
@@ -16,7 +16,7 @@ const START_TRIES_MAX = 5;
 
 export const NATS_VERSIONS = natsReleases();
 
-/** For tests of our own logic on top of NATS, which the versions between these would add nothing to. */
+/** Returns the oldest and newest versions of nats-server. They are enough for tests of our own logic on top of NATS. */
 export function oldestAndNewestNats(): string[] {
   const [oldest] = NATS_VERSIONS;
   const newest = NATS_VERSIONS.findLast((version) => findBinary('nats-server', version) !== undefined);
@@ -33,7 +33,10 @@ export async function natsOrSkip(
   return startNats({ ...options, version });
 }
 
-/** @throws Error when there is no such nats-server: ask `findBinary('nats-server', version)` first and skip. */
+/**
+ * Starts a nats-server.
+ * @throws Error if that version is not installed. To skip the test instead, check `findBinary('nats-server', version)` first.
+ */
 export async function startNats(options: StartNatsOptions = {}): Promise<TestNats> {
   const binary = findBinary('nats-server', options.version);
   if (binary === undefined) throw new Error(missingBinary('nats-server', options.version));
@@ -46,7 +49,7 @@ export async function startNats(options: StartNatsOptions = {}): Promise<TestNat
       await server.start();
       return server;
     } catch (error) {
-      // Another process may have taken the port in between.
+      // Another process may have taken the port since it was chosen.
       await server.kill();
       if (attempt < START_TRIES_MAX) continue;
       await dir.remove();

@@ -1,8 +1,8 @@
-// Runs before each test file: stretches the product's limits for an answer, and ends the effect of `useRealTimeouts`.
+// Runs before each test file. Extends the response timeouts of etcd-ops, and undoes `useRealTimeouts`.
 import { beforeEach, expect } from 'vitest';
 import { TIMEOUT_FACTOR } from './real-timeouts.ts';
 
-/** A limit of 2 s then outlasts a stall of nearly 10 s. Each limit that runs out costs a test this many times as long. */
+/** With this factor, a 2 s timeout survives a stall of nearly 10 s. A test that waits for a timeout also waits this many times as long. */
 const FACTOR = 5;
 const DRILL = /\.chaos\.test\.ts$|\/test\/src\/(?:chaos|[^/]+\/drill)\//;
 

@@ -1,6 +1,6 @@
 const NOBODY = 65_534;
 
-/** Root may read and write everything, so a test of a missing permission acts as `nobody` until the end of its scope. */
+/** Runs as the user `nobody` until the result is disposed. Tests of missing permissions need this, because root can access everything. */
 export function withoutRoot(): Disposable {
   if (process.geteuid?.() !== 0) return { [Symbol.dispose]: () => undefined };
   process.seteuid?.(NOBODY);

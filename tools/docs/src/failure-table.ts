@@ -14,7 +14,7 @@ export const FAILURE_PAGES: Readonly<Record<Language, string>> = {
 
 const HEADINGS: LocalizedText = { en: '| error | what happened | what to do |', zh: '| 错误 | 原因 | 处理 |' };
 
-/** The released anchors of the English headings whose text differs from them, by exit code. Links to them must keep working. */
+/** The anchors that earlier releases used for English headings that have been renamed, by exit code. Links to them must keep working. */
 const RELEASED_ANCHORS: Readonly<Record<string, string>> = {
   0: '0-done-for-demo-everything-was-equal',
   2: '2-usage-or-configuration',
@@ -51,8 +51,8 @@ function rowOf(code: ErrorCode, language: Language): string {
 }
 
 /**
- * Replaces the list in the page.
- * @throws Error when the page has no place for them.
+ * Replaces the generated failure tables in the page.
+ * @throws Error if the page has no markers for the tables.
  */
 export function withFailureTables(page: string, language: Language): string {
   const begin = page.indexOf(BEGIN);

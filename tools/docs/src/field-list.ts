@@ -1,15 +1,15 @@
 import type { JsonDocument } from './json-document.ts';
 import { item } from './list-item.ts';
 
-/** Objects with fewer fields are listed again where they return: a reference would be no shorter. */
+/** A repeated object with fewer fields than this is listed in full again, because a reference to the first listing would be no shorter. */
 const REFERRED_FIELDS_MIN = 3;
-/** The same for objects that have all fields of an earlier one, and more. */
+/** An object is described as an earlier object plus extra fields only if the earlier object has at least this many fields. */
 const EXTENDED_FIELDS_MIN = 5;
-/** Longer objects have a line for each field. */
+/** An object that does not fit into a line of this length gets one line for each field. */
 const LINE_COLUMNS_MAX = 300;
-/** The same for objects whose fields need no description. */
+/** The maximum line length for an object whose fields need no description. */
 const PLAIN_COLUMNS_MAX = 100;
-/** Fields with shorter descriptions share an item. */
+/** Fields whose descriptions are at most this long share a list item. */
 const BRIEF_COLUMNS_MAX = 60;
 
 interface Field {
@@ -19,9 +19,11 @@ interface Field {
 }
 
 /**
- * Prints JSON documents as nested Markdown lists of their fields. Fields with the same, a brief or no description share an
- * item; an object whose fields need no description is written as `name {a, b}`. An object whose fields were all listed before is a reference to that
- * place; one that adds fields to an earlier object lists only these.
+ * Formats the fields of JSON documents as nested Markdown lists.
+ * - Fields share a list item if their descriptions are identical, brief or empty.
+ * - An object whose fields need no description is written as `name {a, b}`.
+ * - An object whose fields were all listed before is written as a reference to the earlier listing.
+ * - An object that extends an earlier object lists only the added fields.
  */
 export class FieldLists {
   readonly #documents: { command: string; label: string; fields: ReadonlySet<string> }[] = [];
@@ -29,7 +31,7 @@ export class FieldLists {
   #objects = new Map<string, string>();
   #command = '';
 
-  /** Returns the fields of a document as one line, to stand beside its title, or as a list. */
+  /** Returns the fields of a document, either as one line that follows the title or as the lines of a list. */
   linesOf(command: string, { title, fields }: JsonDocument, label = labelOf(command, title)): string | string[] {
     if (command !== this.#command) this.#objects = new Map();
     this.#command = command;
@@ -88,7 +90,7 @@ export class FieldLists {
     return document === undefined ? undefined : `fields as of ${document}`;
   }
 
-  /** Fields of another command's document are optional here; within one command, both must be the same. */
+  /** Returns the label of an earlier document that has all these fields. It may have extra fields only if it belongs to another command. */
   #documentWith(own: readonly string[]): string | undefined {
     return this.#documents.find(
       ({ command, fields }) =>
@@ -96,7 +98,7 @@ export class FieldLists {
     )?.label;
   }
 
-  /** Finds the largest earlier object whose fields this one has as well. */
+  /** Finds the largest earlier object whose fields are all in `inner`. Returns a reference to that object, and the remaining fields. */
   #extended(inner: readonly Field[]): { reference: string; added: readonly Field[] } {
     const own = new Set(leaves(inner));
     const [largest] = [...this.#objects]
@@ -141,7 +143,7 @@ function shortened(field: Field): Field {
   return { ...only, name: `${field.name}.${only.name}` };
 }
 
-/** True when neither a field nor those in it need a description. */
+/** Returns true if neither the field nor any field nested in it has a description. */
 function isPlain({ meaning, inner }: Field): boolean {
   return meaning === '' && inner.every(isPlain);
 }
@@ -151,7 +153,7 @@ function plainName({ name, inner }: Field): string {
   return inner.length === 0 ? name : `${name} {${inner.map(plainName).join(', ')}}`;
 }
 
-/** Returns `a, b`; `c` (its meaning). */
+/** Formats fields on one line: first the names that have no description, then each other name with its description in parentheses. */
 function described(fields: readonly Field[]): string {
   const plain = fields.filter(isPlain).map(({ name }) => name);
   const others = joined(fields.filter((field) => !isPlain(field)));
@@ -181,7 +183,7 @@ function inItems(parts: readonly string[]): string[] {
   );
 }
 
-/** Combines fields with the same meaning, in the place of the first. */
+/** Merges fields that have the same description into one entry, at the position of the first field. */
 function joined(fields: readonly Field[]): Field[] {
   const groups = Map.groupBy(fields, (field) => (field.inner.length === 0 ? field.meaning : field));
   return [...groups.values()].map((members) => ({
@@ -190,7 +192,7 @@ function joined(fields: readonly Field[]): Field[] {
   }));
 }
 
-/** Returns every field with its meaning, so that two objects are only the same when their descriptions are. */
+/** Returns every field with its description, so that two objects compare as equal only if their descriptions also match. */
 function leaves(fields: readonly Field[], path = ''): string[] {
   return fields.flatMap(({ name, meaning, inner }) =>
     inner.length === 0 ? [`${path}${name} ${meaning}`] : leaves(inner, `${path}${name}.`),

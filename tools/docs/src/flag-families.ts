@@ -1,12 +1,14 @@
 import type { SectionName } from '@etcd-ops/cli';
 
-/** A group of flags that share one description in docs/COMMANDS.md, in commands that have all of them. The help describes each flag. */
+/**
+ * A group of flags that share one description in docs/COMMANDS.md, if a command has all of them. `--help` describes each flag separately.
+ */
 export interface FlagFamily {
   /** The help section of the flags. It is absent if the flags belong to a single command. */
   readonly section?: SectionName;
-  /** The flags as written, each with its value unless the next one has the same. */
+  /** The flags as the page shows them. Each is followed by its value, unless the next flag takes the same value. */
   readonly flags: string;
-  /** Meaning and defaults of all of them. */
+  /** The meaning and defaults of all these flags. */
   readonly text: string;
 }
 

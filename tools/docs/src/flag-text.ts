@@ -3,8 +3,8 @@ import { FLAG_FAMILIES, type FlagFamily } from './flag-families.ts';
 import { withPlaceholders } from './list-item.ts';
 
 /**
- * Returns flags as items of a Markdown list. The flags of a family share an item, and so do those whose text refers to other flags, which
- * have the same values and defaults.
+ * Returns flags as items of a Markdown list. The flags of a family share one item. So do flags that have the same "like the same flag ..."
+ * description, which refers to other flags for the values and defaults.
  */
 export function flagLines(flags: readonly NamedFlag[]): string[] {
   const families = FLAG_FAMILIES.filter((family) => membersOf(family, flags).length === namesOf(family).length);
@@ -34,7 +34,7 @@ export function membersOf(family: FlagFamily, flags: readonly NamedFlag[]): Name
   return flags.filter(({ name, flag }) => flag.section === family.section && names.includes(name));
 }
 
-/** Returns the names in a family, without dashes. */
+/** Returns the flag names of a family, without the leading dashes. */
 export function namesOf({ flags }: FlagFamily): string[] {
   return [...flags.matchAll(/--([\w-]+)/g)].map(([, name]) => name!);
 }

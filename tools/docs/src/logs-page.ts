@@ -42,7 +42,7 @@ function needsMeaning([, [, , meaning, runbook]]: Named): boolean {
   return meaning !== undefined && runbook === undefined;
 }
 
-/** Events with the same meaning share an item. */
+/** Formats log events as a Markdown list. Events with the same description share an item. */
 function eventList(events: readonly Named[]): string[] {
   return [...Map.groupBy(events, ([, [, , meaning = '']]) => meaning)].map(([meaning, members]) => {
     const isInfo = members.every(([, [level]]) => level === 'info');

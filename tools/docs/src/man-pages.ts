@@ -21,7 +21,7 @@ const HEADINGS = {
   seeAlso: { en: 'SEE ALSO', zh: '参见' },
 } as const;
 
-/** Leaves room for the margins of man(1) on 80 columns. */
+/** The maximum width of an example, which allows for the margins of man(1) on an 80-column terminal. */
 const EXAMPLE_COLUMNS = 68;
 
 export interface ManOptions {
@@ -99,7 +99,7 @@ function commandPage(command: Command, { language, version }: ManOptions): strin
 function head(name: string, { summary, language, version }: ManOptions & { summary: string }): string[] {
   return [
     `.TH "${roff(name.toUpperCase())}" 1 "" "etcd\\-ops ${version}" "etcd\\-ops"`,
-    // Commands and flags are to be copied: no hyphens at the end of lines, no wide blanks.
+    // Turn off hyphenation and justification, so that commands and flags can be copied.
     '.nh',
     '.ad l',
     heading(HEADINGS.name[language]),
@@ -116,7 +116,10 @@ function term(left: string, right: string): string[] {
   return ['.TP', `\\fB${roff(left)}\\fR`, roff(right)];
 }
 
-/** Escapes a text for groff_man(7): `-` alone would become a hyphen, which a shell does not take, and a line may not begin with a dot. */
+/**
+ * Escapes text for groff_man(7). An unescaped `-` would become a typographic hyphen, which a shell rejects. A line must not begin with a
+ * dot.
+ */
 function roff(text: string): string {
   return text
     .replaceAll('\\', '\\e')

@@ -4,9 +4,11 @@ import { fieldsOf, type SchemaField } from './schema-fields.ts';
 
 const BEGIN = '<!-- made by tools/docs/src/write-docs.ts -->';
 const END = '<!-- end of what is made -->';
-/** Other types, such as lists of values, stand beside their field unless a name has the same one at least this often. */
+/**
+ * A non-basic type, such as a list of allowed values, is printed beside each field, unless this many fields share the name and the type.
+ */
 const USES_MIN = 5;
-/** The API itself has the schemas of its answers; the other documents are written and read only by services. */
+/** Matches the documents that the page omits: replies, whose schemas the API itself serves, and documents that only the services use. */
 const DESCRIBED_ELSEWHERE = /, answer$|^(?:Task|Owner|Position|Last done|Attempt|Job|User|Ended session)\b/;
 const BASIC_TYPES: ReadonlySet<string> = new Set(['text', 'integer', 'number', 'boolean', 'time']);
 
@@ -67,7 +69,7 @@ function withSharedFields(line: string): string {
   return Object.entries(SHARED_FIELDS).reduce((text, [name, fields]) => text.replaceAll(fields, name), line);
 }
 
-/** Returns the type that fields of the same name have, or have most often. */
+/** Returns the most common type of the fields with each name. */
 function usualTypes(fields: readonly SchemaField[]): Map<string, string> {
   const usual = [...Map.groupBy(fields, ({ path }) => fieldName(path))].map(([name, members]) => {
     const [most = []] = [...Map.groupBy(members, ({ type }) => type).values()].toSorted((a, b) => b.length - a.length);
@@ -82,13 +84,13 @@ function fieldName(path: string): string {
   return path.replace(/^.*\./, '').replace('[]', '');
 }
 
-/** Documents that other pages link to have a heading of their own. */
+/** Returns the heading under which a document is listed. Documents that other pages link to have their own heading. */
 function headingOf(title: string): string {
   if (title.endsWith(', request')) return 'Requests';
   return /^(?:Cluster|Notification)(?=,)/.exec(title)?.[0] ?? 'Progress and results';
 }
 
-/** Appends `!` to the names of required fields and objects, and describes fields by default, and by type unless it is usual. */
+/** Appends `!` to the names of required fields and objects. Describes each field with its default, and with its type if that is unusual. */
 function markedFields(fields: readonly SchemaField[], usual: ReadonlyMap<string, string>): Record<string, string> {
   const required = new Set(fields.filter((field) => field.required).map(({ path }) => path));
   const marked = (path: string): string => {
@@ -108,8 +110,8 @@ function markedFields(fields: readonly SchemaField[], usual: ReadonlyMap<string,
 }
 
 /**
- * Replaces the tables in the page.
- * @throws Error when the page has no place for them.
+ * Replaces the generated tables in the page.
+ * @throws Error if the page has no markers for the tables.
  */
 export function withMessageTables(page: string): string {
   const begin = page.indexOf(BEGIN);

@@ -5,7 +5,7 @@ import { item } from './list-item.ts';
 /** Labels with more values than this are not listed value by value. */
 const VALUES_MAX = 12;
 
-/** Metrics whose names do not say all that a query has to know. */
+/** Metrics that get a description, because the name alone is not enough to write a query. */
 const DESCRIBED = new Set(
   `nats_connected clusters_unreadable tasks_total scheduler_tasks_total last_success_timestamp_seconds
   last_start_timestamp_seconds last_loss_timestamp_seconds last_deletion_alarm_timestamp_seconds
@@ -60,7 +60,7 @@ export function metricsPage(): string {
   return `${HEAD}${labelTable(usual)}${sections.join('')}${COMPAT_HEAD}${compatNames()}${COMPAT_FOOT}`;
 }
 
-/** Lists metrics with clear names, those with the same labels together. */
+/** Lists the metrics whose names need no explanation, grouped by their labels. */
 function clearRows(metrics: readonly MetricDescription[], usual: ReadonlyMap<string, string>): string[] {
   const byLabels = Map.groupBy(
     metrics.filter(({ name }) => !DESCRIBED.has(name)),
@@ -73,7 +73,7 @@ function clearRows(metrics: readonly MetricDescription[], usual: ReadonlyMap<str
   return [...byLabels].map(([labels, members]) => `- \`${members.map(({ name }) => name).join(', ')}\`${labels}`);
 }
 
-/** Returns the values that several metrics have for the same label; of different lists, the one most often used. */
+/** Returns the usual values of each label: its most common list of values, provided that several metrics use that list. */
 function usualValues(metrics: readonly MetricDescription[]): Map<string, string> {
   const lists = metrics.flatMap(({ labels }) =>
     Object.entries(labels).map(([name, values]) => ({ name, text: valuesOf(name, values) })),
@@ -92,7 +92,7 @@ function labelTable(usual: ReadonlyMap<string, string>): string {
   return `\nLabels have the following values, unless the description of a metric lists different ones:\n\n| label | values |\n|---|---|\n${rows.join('')}`;
 }
 
-/** Lists the values of labels that differ from the usual ones; where all of these apply, only the additional ones. */
+/** Lists a metric's label values where they differ from the usual values. If they include all usual values, lists only the extra ones. */
 function ownValues({ labels }: MetricDescription, usual: ReadonlyMap<string, string>): string {
   return Object.entries(labels)
     .map(([name, values]) => ({ name, text: valuesOf(name, values) }))
@@ -114,7 +114,7 @@ function valuesOf(name: string, values: LabelValues): string {
   return values.join(', ');
 }
 
-/** Lists the names of each tool. */
+/** Lists the compatibility metric names, grouped by the backup tool that they come from. */
 function compatNames(): string {
   return Object.entries(COMPAT_NAMES)
     .map(([tool, names]) => `- ${tool}: \`${Object.values(names).join(', ')}\`\n`)

@@ -5,19 +5,22 @@ function variable(what: string, { name }: Role): string {
   return `ETCD_OPS_NATS_${what}_${name.replaceAll('-', '_').toUpperCase()}`;
 }
 
-/** Never add a role here: the environment of 0.2 has no variable for it. */
+/** The roles of release 0.2. Never add a role here, because a deployment of 0.2 does not set an environment variable for it. */
 const ROLES_OF_0_2 = new Set([...ROLES_OF_FIRST_VERSION, 'mirror', 'reader-ops', 'gateway', 'gateway-writer']);
 
 /**
- * nats-server stops at the first variable that is not set, and a value in the file hides that of the environment (conf/parse.go,
- * lookupVariable). So a file that starts with one environment gives the same users with every larger one, and no file suits two releases.
- * This one has the users of 0.2, because a missing user would go unnoticed until it connects, while a missing variable is named at the start.
- * Each user stands between marks for enable-roles.sh, which adapts the file to any other environment.
+ * Returns a function that wraps each user in marker comments, so that enable-roles.sh can enable or disable the user.
+ *
+ * One file cannot suit two releases, because a user cannot be optional. nats-server fails at the first variable that is not set, and a
+ * value in the file would override the environment (conf/parse.go, lookupVariable). So setting more environment variables never adds users.
+ *
+ * The generated file enables the users of release 0.2, instead of fewer users. A missing user would go unnoticed until it connects, whereas
+ * nats-server reports a missing variable at startup.
  */
 function switchable(what: string): (role: Role, lines: string[]) => string[] {
   return (role, lines) => {
     const name = variable(what, role);
-    // The message of nats-server names this line.
+    // Add a hint to the line that nats-server's error message points to when the variable is not set.
     const hinted = lines.map((line) =>
       line.endsWith(name) ? `${line} # Not set? Run enable-roles.sh on this file.` : line,
     );

@@ -29,7 +29,7 @@ const metrics = new Map<string, MetricDescription>(
 /** Target labels, which Prometheus adds. */
 const TARGET_LABELS = ['instance', 'job'];
 
-/** Returns everything in an expression that no process exports. */
+/** Returns a message for each metric, label or label value in a PromQL expression that no process exports. */
 function wrongIn(expr: string): string[] {
   const wrong: string[] = [];
   const own: MetricDescription[] = [];
@@ -89,7 +89,7 @@ describe('metrics', () => {
 describe('alert rules', () => {
   test.each(rules)('$alert uses existing metrics and an existing runbook', ({ expr, labels, annotations }) => {
     expect(wrongIn(expr)).toEqual([]);
-    // The series of problems bring their own severity.
+    // A rule on the problem metrics takes its severity from the series, so it needs no fixed severity label.
     if (!expr.includes('severity')) expect(['critical', 'warning']).toContain(labels['severity']);
     expect(annotations['summary']).toBeTruthy();
     expect(annotations['description']).toMatch(/\.|\?$/);

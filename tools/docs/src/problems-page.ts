@@ -24,7 +24,7 @@ const TEXTS = {
   },
 } satisfies Record<Language, object>;
 
-/** Returns the reference of problems, with the sample of each kind as its example. */
+/** Returns the reference page of problems. Each kind of problem is shown with its sample as an example. */
 export function problemsPage(language: Language): string {
   const texts = TEXTS[language];
   const problems = sampleProblems().map((problem) => describeProblem(problem, { language }));

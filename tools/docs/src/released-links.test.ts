@@ -20,7 +20,7 @@ const OF_FIRST_RELEASE = [
   'when-capture-falls-behind',
 ];
 
-/** The addresses in the alert rules of later releases. */
+/** The documentation links in the alert rules of later releases. */
 const OF_LATER_RELEASES = [
   'operations/copies.md#off-site-copies',
   'operations/deleted.md#an-alarm-reports-a-deletion',
@@ -40,7 +40,7 @@ const OF_LATER_RELEASES = [
   'operations/retention.md#what-is-kept',
 ];
 
-/** The sections of other pages that the alert rules and problems of 0.8 name in retention.md. */
+/** Anchors that the alert rules and problems of release 0.8 link to in retention.md. Their sections are on other pages. */
 const ONCE_IN_RETENTION = ['a-proof-failed', 'room-on-the-disk', 'test-the-backups-by-hand', 'what-proof-means'];
 
 /**

@@ -12,12 +12,15 @@ interface Section {
 /** The sections by anchor, read once for all log events. */
 let sections: Map<string, Section> | undefined;
 
-/** Returns where docs/ has the section that log events and alerts name: `operations/monitoring.md#seeing-it`. @throws Error when none has it. */
+/**
+ * Returns the path in docs/ of a runbook section, such as `operations/monitoring.md#seeing-it`.
+ * @throws Error if no page has the anchor.
+ */
 export function runbookAddress(anchor: string): string {
   return sectionOf(anchor).address;
 }
 
-/** Returns a link in Markdown to that section. @throws Error when no page has it. */
+/** Returns a Markdown link to a runbook section. @throws Error if no page has the anchor. */
 export function runbookLink(anchor: string): string {
   const { title, address } = sectionOf(anchor);
   return `[${title}](${address})`;

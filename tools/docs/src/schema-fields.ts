@@ -4,7 +4,7 @@ export interface SchemaField {
   path: string;
   /** `text`, `integer`, or the allowed values: `keep, renew, drop`. Lengths and ranges are in the schema. */
   type: string;
-  /** As JSON; empty when there is none. */
+  /** The default as JSON, or an empty string if the field has no default. */
   defaultValue: string;
   required: boolean;
 }
@@ -101,7 +101,7 @@ function typeOf(schema: JsonSchema): string {
   }
 }
 
-/** Words need no quotes; `"3.4"` would be a number without them. */
+/** Formats a value for the page. Words are not quoted, but a string such as `"3.4"` is, because it would look like a number. */
 function written(value: unknown): string {
   return typeof value === 'string' && /^[a-z]/i.test(value) ? value : JSON.stringify(value);
 }

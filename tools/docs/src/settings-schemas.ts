@@ -7,14 +7,14 @@ type Schema = Record<string, unknown>;
 
 /** The draft that the YAML language server of most editors supports best. */
 const DRAFT = 'http://json-schema.org/draft-07/schema#';
-/** YAML 1.2 reads these words as strings, and the program as switches. */
+/** The schema of a boolean setting. YAML 1.2 parses these words as strings, but etcd-ops accepts them as booleans. */
 const SWITCH = {
   anyOf: [{ type: 'boolean' }, { type: 'string', pattern: '^([Yy]es|[Nn]o|[Oo]n|[Oo]ff|[Tt]rue|[Ff]alse)$' }],
 };
 /** A number as text, perhaps with a unit: `10s`, `10MB`. The program checks the unit. */
 const NUMBER_WITH_UNIT = { type: 'string', pattern: '^[0-9]' };
 
-/** Returns the JSON schemas with which editors complete and check the files of settings, by file name. */
+/** Returns the JSON schemas that editors use to complete and validate configuration files, by file name. */
 export function settingsSchemas(commands: readonly Command[]): Record<string, Schema> {
   return { 'config.schema.json': configSchema(commands), 'clusters.schema.json': clustersSchema() };
 }
@@ -56,7 +56,10 @@ function claimedNames(command: Command): string[] {
   return flagsOf(command).flatMap(({ name, flag }) => (flag.claims === undefined ? [] : [name]));
 }
 
-/** Commands may give one name different meanings, so a value is valid if any of them takes it. */
+/**
+ * Returns the schema of one setting. A flag name can have different meanings in different commands, so a value is valid if any command
+ * accepts it.
+ */
 function settingSchema(uses: readonly NamedFlag[]): Schema {
   const { flag } = uses.find((named) => named.flag.kind !== 'unneeded') ?? uses[0]!;
   const forms = [...new Map(uses.map(valueSchema).map((form) => [JSON.stringify(form), form])).values()];
@@ -99,8 +102,8 @@ function clustersSchema(): Schema {
 }
 
 /**
- * Widens the schema of the values in the program to that of a file, in which they may be written like flags. `isPartial` makes every field
- * optional, because a cluster may leave any of them to `defaults`.
+ * Widens a schema of parsed values so that it describes a configuration file, where values may be written as they are in flags. `isPartial`
+ * makes every field optional, because a cluster can inherit any field from `defaults`.
  */
 function asWritten(node: unknown, key: string, isPartial: boolean): unknown {
   if (Array.isArray(node)) return node.map((item) => asWritten(item, key, isPartial));

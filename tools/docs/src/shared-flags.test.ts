@@ -5,7 +5,7 @@ import { FLAG_FAMILIES } from './flag-families.ts';
 import { membersOf, namesOf } from './flag-text.ts';
 
 const page = commandsPage(COMMANDS);
-/** Returns the text from a line on to the next item or section of its kind. */
+/** Returns the part of the page from the line that begins with `line` up to the next line that begins with `next`. */
 const part = (line: string, next: string): string => {
   const begin = page.indexOf(`\n${line}`);
   return begin < 0 ? '' : page.slice(begin + 1).split(`\n${next}`)[0]!;

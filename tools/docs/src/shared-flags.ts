@@ -1,10 +1,10 @@
 import { type Command, flagsOf, type NamedFlag, SECTION_NAMES, SECTIONS } from '@etcd-ops/cli';
 import { flagLines, flagText } from './flag-text.ts';
 
-/** The page says once which commands take these. */
+/** Flags that are not listed for each command. The page says in one place which commands accept them. */
 const EVERYWHERE: ReadonlySet<string> = new Set(['verbose', 'config', 'output', 'progress', 'yes']);
 
-/** Separates the flags that several commands share, by the sections of their help, from those of a single command. */
+/** Separates the flags that several commands share from the flags of a single command. Shared flags are grouped by help section. */
 export class SharedFlags {
   readonly #groups: readonly { title: string; flags: readonly NamedFlag[] }[];
   readonly #shared: ReadonlySet<string>;
@@ -23,7 +23,7 @@ export class SharedFlags {
     });
   }
 
-  /** One item for each section, with its flags below. */
+  /** The shared flags as a Markdown list, with one item for each help section and the flags nested below it. */
   get lines(): string[] {
     return this.#groups.flatMap(({ title, flags }) => [
       `- **${title}**`,
@@ -31,7 +31,7 @@ export class SharedFlags {
     ]);
   }
 
-  /** Returns the other flags of a command, without those that the shared ones describe in the same words. */
+  /** Returns the flags to list under a command: those that the list of shared flags does not already describe. */
   othersOf(command: Command): NamedFlag[] {
     const described = new Set(this.#groups.flatMap(({ flags }) => flags.map(flagText)));
     return listed(command).filter(
@@ -46,18 +46,18 @@ function listed(command: Command): NamedFlag[] {
   );
 }
 
-/** A few commands say more about a flag that they share. */
+/** Returns the variant of a shared flag that has the most common description. A few commands have a longer description. */
 function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
   const byText = Map.groupBy(flags, flagText);
   return [...byText.values()].toSorted((left, right) => right.length - left.length)[0]![0]!;
 }
 
-/** Outside the sections, and among the flags that choose a point in time, the same name can mean something different in each command. */
+/** Returns true if the flag's name can mean something different in each command: it has no help section, or it selects a point in time. */
 function hasOwnMeaning({ flag }: NamedFlag): boolean {
   return flag.section === undefined || flag.section === 'point';
 }
 
-/** The same name may mean different flags in different sections. */
+/** Returns a key that identifies a flag. It includes the help section, because different sections can use one name for different flags. */
 function flagId(named: NamedFlag): string {
   return `${named.flag.section ?? 'own'} ${named.name} ${hasOwnMeaning(named) ? named.flag.en : ''}`;
 }

@@ -32,7 +32,7 @@ export function undescribedPaths(command: string, document: unknown): string[] {
   return [...unknown, ...mistypedPaths(command, document)];
 }
 
-/** A command may print several documents with the same names: a value is mistyped if every one that has its path says so. */
+/** Returns the paths whose values have the wrong type. If several of a command's schemas have a path, all of them must reject the value. */
 function mistypedPaths(command: string, document: unknown): string[] {
   const documents = (JSON_FIELDS[command] ?? []).map(({ fields, schema }) => {
     const issues = schema?.safeParse(document, { reportInput: true }).error?.issues ?? [];

@@ -34,7 +34,7 @@ for (const [name, text] of Object.entries(natsFiles())) writeFileSync(join(ROOT,
 writeFileSync(join(ROOT, 'deploy', 'helm', 'etcd-ops', 'files', 'nats-secrets.txt'), natsSecretNames());
 for (const [name, text] of Object.entries(dashboardFiles())) {
   const path = join(ROOT, 'deploy', 'grafana', 'dashboards', name);
-  // Formatting alone is no change, so the formatted file stays.
+  // Compare the parsed JSON, so that a file that differs only in formatting is not rewritten.
   if (!isDeepStrictEqual(JSON.parse(readFileSync(path, 'utf8')), JSON.parse(text))) writeFileSync(path, text);
 }
 for (const [name, schema] of Object.entries(settingsSchemas(COMMANDS))) {

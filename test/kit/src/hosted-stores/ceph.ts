@@ -5,7 +5,9 @@ import { delimiter, join } from 'node:path';
 import { freePorts, toolsDirectory } from '@etcd-ops/local-servers';
 import { ACCESS_KEY, SECRET_KEY, type StoreServer, type StoreSite } from './store-site.ts';
 
-/** One monitor, one OSD in memory and one gateway, from unpacked packages. No manager runs, which is what could send telemetry. */
+/**
+ * Runs one monitor, one in-memory OSD and one gateway from unpacked packages. The Ceph manager, which could send telemetry, is not started.
+ */
 export const CEPH: StoreServer = {
   find: () => [join(toolsDirectory(), 'deb', 'ceph')].find((tree) => existsSync(join(tree, 'usr/bin/radosgw'))),
   async start(tree, site) {

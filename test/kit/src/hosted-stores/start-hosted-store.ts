@@ -36,7 +36,7 @@ export function missingHostedStore(name: HostedStoreName): string | undefined {
 }
 
 /**
- * Starts one of the S3 servers that people host themselves, on 127.0.0.1, and waits until it stores an object.
+ * Starts a self-hosted S3 server on 127.0.0.1, and waits until an upload to it succeeds.
  * @throws MissingBinaryError
  */
 export async function startHostedStore(name: HostedStoreName): Promise<HostedStore> {

@@ -33,8 +33,8 @@ const OPERATIONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Imitates the container `backups` of Azure Blob Storage at `/<account>/backups`, written from the REST reference of the Blob service. It has
- * what Azurite lacks: versions, immutability policies and faults. It checks no signature; Azurite does.
+ * A mock of Azure Blob Storage with one container at `/<account>/backups`, based on the REST reference of the Blob service. Unlike Azurite,
+ * it supports versions, immutability policies and fault injection. It does not check signatures, which the tests with Azurite cover.
  */
 export class AzureServer extends StorageServer<AzureRequest> {
   readonly objects = new VersionedObjects();
@@ -120,7 +120,8 @@ export class AzureServer extends StorageServer<AzureRequest> {
         return this.#read(request);
       case 'DeleteBlob':
         this.#find(request);
-        // Unlike S3 and Google, versioning does not help. Source: "Version-level WORM policies for immutable blob data", Scenarios.
+        // Unlike on S3 and Google Cloud Storage, a locked blob cannot be overwritten even with versioning. Source: "Version-level WORM
+        // policies for immutable blob data", Scenarios.
         if (this.objects.isLocked(key, nowMs)) throw refusal(409, 'BlobImmutableDueToPolicy');
         this.objects.delete(key, nowMs);
         return emptyAnswer(202);

@@ -1,6 +1,6 @@
 import { element, emptyAnswer, xmlAnswer, type StorageAnswer } from './storage-answer.ts';
 
-/** Responses from an address at which something other than the store responds, by name. All have status 200. */
+/** Responses that come from something other than the store, such as a sign-in page, by name. All have status 200. */
 export const FOREIGN_ANSWERS: Readonly<Record<string, StorageAnswer>> = {
   'a sign-in page': page({}),
   // Web servers send both headers for a file, as stores do for an object.

@@ -11,7 +11,7 @@ const TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
   return state;
 });
 
-/** The checksum as Google writes it: CRC-32C, big-endian, in base64. It shares no code with the one that is tested. */
+/** Returns the checksum in Google's format: CRC-32C, big-endian, in base64. It shares no code with the implementation under test. */
 function gcsCrc32c(body: Buffer): string {
   let state = -1;
   for (let at = 0; at < body.length; at++) state = TABLE[(state ^ body[at]!) & 0xff]! ^ (state >>> 8);
@@ -38,8 +38,8 @@ interface Session {
 const PIECE_UNIT = 256 * 1024;
 
 /**
- * Imitates the bucket `backups` of Google Cloud Storage, written from the reference of the JSON API. It has what fake-gcs-server lacks:
- * uploads that resume as Google's do, pages of versions, locks and faults. It checks no token.
+ * A mock of Google Cloud Storage with the bucket `backups`, based on the JSON API reference. Unlike fake-gcs-server, it supports Google's
+ * resumable uploads, paginated version listings, locks and fault injection. It does not check tokens.
  */
 export class GcsServer extends StorageServer<GcsRequest> {
   readonly objects = new VersionedObjects();
@@ -49,7 +49,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
   /** Further fields of every object's metadata, such as those that follow from a policy of the bucket. */
   objectFields: object = {};
   pageSize = 1000;
-  /** Of one request of an upload no more is kept, as the service may decide. */
+  /** The server keeps at most this many bytes of each upload request. The real service may also keep only part of a request. */
   keptBytesMax = Infinity;
 
   static async start(options: StorageServerOptions = {}): Promise<GcsServer> {
@@ -200,7 +200,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
     return jsonAnswer(resourceOf(this.#write(name, body, { stated: crc32c, nowMs })));
   }
 
-  /** Bytes that it has already are ignored, a gap is refused, and a finished upload answers with its object. */
+  /** Appends to a resumable upload. Ignores bytes that were already received, and rejects a gap. A finished upload returns its object. */
   #append({ headers, query }: GcsRequest, raw: Buffer, nowMs: number): StorageAnswer {
     const session = this.sessions.get(query.get('upload_id')!);
     if (session === undefined) throw new StorageServiceError(404, 'notFound', 'No such upload.');

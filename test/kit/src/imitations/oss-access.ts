@@ -9,11 +9,11 @@ export interface OssAccount {
   /** Temporary credentials have a token and expire. */
   securityToken?: string;
   expiresAtMs?: number;
-  /** Operations that this key is not allowed to do; `*` for all. */
+  /** The operations that this access key is denied. `*` denies all operations. */
   denied?: string[];
 }
 
-/** Accepted signatures: the old one, the new one, or both. */
+/** A signature version that the server can accept. V1 is the older version. */
 export type OssSignatureVersion = 'V1' | 'V4';
 
 const CLOCK_SKEW_MAX_MS = 15 * 60_000;
@@ -105,7 +105,7 @@ function checkClock(signedAtMs: number, nowMs: number): void {
   });
 }
 
-/** Like the real service, the error repeats the signed text, which includes a security token. */
+/** Throws if the signature is wrong. As in the real service, the error quotes the signed text, which includes any security token. */
 function compare(given: string, right: string, signed: string): void {
   const [left, expected] = [Buffer.from(given), Buffer.from(right)];
   if (left.length === expected.length && timingSafeEqual(left, expected)) return;

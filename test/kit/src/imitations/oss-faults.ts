@@ -1,7 +1,7 @@
 import type { OssRequest } from './oss-request.ts';
 import type { ServerFault, ServerFaultEffect } from './server-faults.ts';
 
-/** Faults that a request can have. */
+/** The faults that can be injected into an OSS request. */
 export type OssFaultEffect =
   | ServerFaultEffect
   /** One bit of the response body is wrong. */

@@ -18,7 +18,7 @@ function listObjects({ request, bucket }: OssContext): StorageAnswer {
   const token = request.query.get('continuation-token');
   const after = request.query.get('start-after') ?? '';
   const keys = bucket.keys();
-  // A token stands for the first key of the next page.
+  // A continuation token identifies the first key of the next page.
   const from = token === undefined ? firstIndex(keys, (key) => isAfter(key, after)) : tokenIndex(keys, token);
   const page: string[] = [];
   let next: string | undefined;

@@ -42,8 +42,8 @@ function putObject({ request, bucket, nowMs }: OssContext): StorageAnswer {
 }
 
 /**
- * Returns an object or a range of it. OSS ignores a range that exceeds the object, unless the client requests the standard behaviour; then
- * it is clipped, or refused when it is completely outside.
+ * Returns an object or a range of it. By default, OSS ignores a range that extends past the object. If the client requests the standard
+ * behaviour, the range is clipped instead, or rejected if it is completely outside the object.
  */
 function getObject({ request, bucket }: OssContext): StorageAnswer {
   const version = chosenVersion(request, bucket);
@@ -103,7 +103,10 @@ export function keyOf(request: OssRequest): string {
   return request.key;
 }
 
-/** @throws StorageServiceError FileAlreadyExists. With versioning OSS ignores the header: both versions are kept. */
+/**
+ * Rejects an overwrite if the request forbids it. With versioning, OSS ignores that header and keeps both versions.
+ * @throws StorageServiceError FileAlreadyExists
+ */
 export function refuseOverwrite(request: OssRequest, bucket: OssBucket): void {
   const asked = request.headers['x-oss-forbid-overwrite'];
   if (asked !== undefined && asked !== 'true' && asked !== 'false') {

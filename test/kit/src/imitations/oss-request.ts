@@ -9,8 +9,8 @@ export interface OssRequest extends OssSignable {
 }
 
 /**
- * Finds bucket and key. The bucket is part of the host name (`bucket.oss-cn-hangzhou.aliyuncs.com`), or belongs to the host (`cnames`: a
- * custom domain), or, if the host is an IP address, it is the first part of the path.
+ * Parses the bucket and key of a request. The bucket is taken from the host name (`bucket.oss-cn-hangzhou.aliyuncs.com`), from `cnames` for
+ * a custom domain, or from the first path segment if the host is an IP address.
  */
 export function parseOssRequest(
   {

@@ -19,7 +19,7 @@ export interface OssServerOptions extends StorageServerOptions {
   buckets: string[];
   /** Default `cn-hangzhou`. */
   region?: string;
-  /** Default: both. */
+  /** The accepted signature versions. The default is both V1 and V4. */
   signatures?: OssSignatureVersion[];
   /** Custom domains, each with its bucket. */
   cnames?: Record<string, string>;
@@ -31,7 +31,7 @@ interface Asked {
   nowMs: number;
 }
 
-/** A server for the part of Alibaba Cloud's OSS that a store of backups uses, with equally strict signature checks. */
+/** A mock of the Alibaba Cloud OSS operations that a backup store uses. It checks signatures as strictly as the real service. */
 export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
   /** May be changed at any time, as in key rotation. */
   accounts: OssAccount[];

@@ -108,7 +108,7 @@ describe('V4', () => {
   });
 
   it('signs it like other SDKs with the secret from the documentation', () => {
-    // The last line of the documentation was computed with a secret that it does not show.
+    // The final signature in the documentation's example cannot be checked, because it was computed with a secret that is not shown.
     const scope = { date: '20250411', region: 'cn-hangzhou', product: 'oss' };
     expect(ossSignatureV4('yourAccessKeySecret', example, { scope, additional })).toBe(
       'd3694c2dfc5371ee6acd35e88c4871ac95a7ba01d3a2f476768fe61218590097',

@@ -5,9 +5,9 @@ export interface OssSignable {
   method: string;
   bucket?: string | undefined;
   key?: string | undefined;
-  /** Decoded. A parameter without `=` has no value. */
+  /** The decoded query parameters. A parameter without `=` has no value. */
   query: ReadonlyMap<string, string | undefined>;
-  /** Names in lower case. */
+  /** The headers, with their names in lower case. */
   headers: Readonly<Record<string, string | undefined>>;
 }
 

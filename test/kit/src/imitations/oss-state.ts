@@ -38,12 +38,12 @@ export class OssBucket {
   versioning: 'Enabled' | 'Suspended' | undefined;
   /** A retention policy of the whole bucket. */
   worm: { days: number; state: 'InProgress' | 'Locked' } | undefined;
-  /** Locks of single objects, with their default length. */
+  /** Enables locks on individual objects, and gives their default duration. */
   objectWorm: { days?: number } | undefined;
   pageVersionsMax = 1000;
   lifecycle: OssLifecycleRule[] = [];
   readonly uploads = new Map<string, OssUpload>();
-  /** Newest version last. */
+  /** The versions of each key, with the newest version last. */
   readonly #objects = new Map<string, OssVersion[]>();
   #sortedKeys: string[] | undefined;
 
@@ -69,7 +69,7 @@ export class OssBucket {
     return this.#sortedKeys;
   }
 
-  /** Also the keys of deleted objects, in byte order. */
+  /** Returns all keys, including those of deleted objects, in byte order. */
   keysWithVersions(): string[] {
     return [...this.#objects.keys()].sort((left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right)));
   }

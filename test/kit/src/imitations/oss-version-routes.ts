@@ -9,7 +9,7 @@ import {
   type StorageAnswer,
 } from './storage-answer.ts';
 
-/** Versions, and the locks of single objects that OSS calls ObjectWorm. */
+/** The routes for object versions, and for locks on individual objects, which OSS calls ObjectWorm. */
 export const VERSION_ROUTES: Readonly<Record<string, OssRoute>> = {
   ListObjectVersions: listVersions,
   GetBucketObjectWormConfiguration: objectWorm,
@@ -17,7 +17,7 @@ export const VERSION_ROUTES: Readonly<Record<string, OssRoute>> = {
   PutObjectRetention: putRetention,
 };
 
-/** Keys ascend, and the versions of each come newest first, with whole seconds. A page may end inside a key. */
+/** Lists versions by ascending key, newest version first, with times in whole seconds. A page may end between two versions of a key. */
 function listVersions({ request: { query }, bucket }: OssContext): StorageAnswer {
   const [prefix = '', keyMarker = '', idMarker] = ['prefix', 'key-marker', 'version-id-marker'].map((name) =>
     query.get(name),
@@ -86,7 +86,7 @@ function getRetention({ request, bucket }: OssContext): StorageAnswer {
   ]);
 }
 
-/** Only the mode COMPLIANCE exists, in which a lock can only be extended. */
+/** Locks an object. The only mode is COMPLIANCE, in which a lock can be extended but not shortened. */
 function putRetention({ request, bucket, nowMs }: OssContext): StorageAnswer {
   checkBodyMd5(request);
   const version = chosenVersion(request, bucket);

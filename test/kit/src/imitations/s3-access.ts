@@ -10,7 +10,7 @@ export interface S3Account {
   /** Temporary credentials have a token and expire. */
   sessionToken?: string;
   expiresAtMs?: number;
-  /** Operations that this key is not allowed to do; `*` for all. */
+  /** The operations that this access key is denied. `*` denies all operations. */
   denied?: string[];
 }
 
@@ -97,7 +97,7 @@ function checkClock(timestamp: string, nowMs: number): void {
   });
 }
 
-/** Like the real service, the error repeats the signed text, which includes a session token. */
+/** Throws if the signature is wrong. As in the real service, the error quotes the signed text, which includes any session token. */
 function compare(given: string, right: string, signed: string): void {
   const [left, expected] = [Buffer.from(given), Buffer.from(right)];
   if (left.length === expected.length && timingSafeEqual(left, expected)) return;

@@ -133,7 +133,10 @@ function uploadOf({ request, bucket }: S3Context): S3Upload {
   throw new StorageServiceError(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
 }
 
-/** Checksums are stored encrypted, so an upload that has any needs its SSE-C key here (S3 API reference, CompleteMultipartUpload and ListParts). */
+/**
+ * Returns the multipart upload of a request. If the upload has checksums, the request needs the SSE-C key, because checksums are stored
+ * encrypted (S3 API reference, CompleteMultipartUpload and ListParts).
+ */
 function readableUploadOf(context: S3Context): S3Upload {
   const upload = uploadOf(context);
   const hasChecksums = [...upload.parts.values()].some(({ checksums }) => Object.keys(checksums).length > 0);

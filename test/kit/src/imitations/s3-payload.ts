@@ -13,8 +13,8 @@ export interface PayloadSignature {
 }
 
 /**
- * Verifies a payload against the header: the signed SHA-256, the signatures of the chunks, Content-MD5 and `x-amz-checksum-*`, the latter
- * also as a trailer.
+ * Verifies a payload against its signed SHA-256, its chunk signatures, Content-MD5 and `x-amz-checksum-*`. The last of these can be a
+ * header or a trailer.
  * @returns the request with its body extracted from the chunks.
  * @throws StorageServiceError with S3's wording.
  */

@@ -1,12 +1,12 @@
 import type { S3Request } from './s3-request.ts';
 import { elementsOf, StorageServiceError, unescapeXml } from './storage-answer.ts';
 
-/** A policy of IAM. A resource may end in `*`, and statements with a condition are ignored. */
+/** An IAM policy. A resource may end in `*`, and statements with a condition are ignored. */
 export interface S3Policy {
   Statement: { Effect: 'Allow' | 'Deny'; Resource: string; Action: string | string[]; Condition?: object }[];
 }
 
-/** These operations need an action of another name. */
+/** The IAM action of each operation whose action has a different name. */
 const ACTIONS: Readonly<Record<string, string>> = {
   HeadObject: 'GetObject',
   CreateMultipartUpload: 'PutObject',

@@ -4,7 +4,7 @@ export interface S3Request {
   /** Name in the documentation of S3: `PutObject`, `ListObjectsV2`, ...; `Unknown` for unsupported operations. */
   operation: string;
   method: string;
-  /** As received, still encoded, because the signature covers this form. */
+  /** The path as received. It is still URL-encoded, because the signature covers the encoded form. */
   path: string;
   search: string;
   query: ReadonlyMap<string, string>;

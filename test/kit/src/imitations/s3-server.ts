@@ -23,7 +23,7 @@ export interface S3ServerOptions extends StorageServerOptions {
   region?: string;
   /** Handling of conditional puts; default `honoured`. */
   conditions?: S3Conditions;
-  /** Subdomains of it name a bucket, as with MINIO_DOMAIN. Without it, the bucket must be in the path. */
+  /** A domain whose subdomains are bucket names, as with MINIO_DOMAIN. Without a domain, the bucket must be in the path. */
   domain?: string;
   /** Product name in responses; default `AmazonS3`. */
   product?: string;
@@ -35,11 +35,11 @@ interface Asked {
   nowMs: number;
 }
 
-/** A server for the part of S3 that a store of backups uses, with equally strict signature and checksum checks. */
+/** A mock of the S3 operations that a backup store uses. It checks signatures and checksums as strictly as the real service. */
 export class S3Server extends StorageServer<S3Request> {
   /** May be changed at any time, as in key rotation. */
   accounts: S3Account[];
-  /** While it is set, it limits all accounts. */
+  /** An IAM policy that, if set, applies to all accounts. */
   policy: S3Policy | undefined;
   readonly region: string;
   readonly #buckets: ReadonlyMap<string, S3Bucket>;

@@ -45,7 +45,7 @@ export class S3Bucket {
     return this.#objects.get(key);
   }
 
-  /** In byte order. */
+  /** Returns the keys in byte order. */
   keys(): readonly string[] {
     this.#sortedKeys ??= [...this.#objects.keys()].sort((left, right) =>
       Buffer.compare(Buffer.from(left), Buffer.from(right)),
@@ -78,7 +78,9 @@ export class S3Bucket {
   }
 }
 
-/** A fleet lists after each write, and sorting its thousands of keys again would take most of the server's time. */
+/**
+ * Inserts a key into a sorted list. A fleet lists the bucket after each write, and sorting thousands of keys each time would be too slow.
+ */
 function inserted(sorted: string[], key: string): string[] {
   const bytes = Buffer.from(key);
   let [low, high] = [0, sorted.length];

@@ -1,8 +1,8 @@
 import type { StorageAnswer } from './storage-answer.ts';
 
-/** Faults that a request to any server can have. */
+/** The faults that can be injected into a request to any of the mock servers. */
 export type ServerFaultEffect =
-  /** The server refuses it with a status and an error code of the service. */
+  /** The server rejects the request with an HTTP status and one of the service's error codes. */
   | { kind: 'refuse'; status: number; code: string; message?: string; retryAfterSeconds?: number }
   /** The connection is reset after this number of bytes of the request body; the operation is not done. */
   | { kind: 'cut-request'; afterBytes: number }
@@ -14,7 +14,7 @@ export type ServerFaultEffect =
   | { kind: 'hold'; until: Promise<unknown> }
   /** Another server responds, such as a sign-in page; the operation is not done. */
   | { kind: 'foreign-answer'; answer: StorageAnswer }
-  /** The operation is done, but its response lacks a header. */
+  /** The operation is done, but a header is missing from the response. */
   | { kind: 'without-header'; name: string }
   /** The response body is sent in small chunks with a pause before each. */
   | { kind: 'trickle'; chunkBytes: number; pauseMs: number };

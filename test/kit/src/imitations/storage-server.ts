@@ -5,7 +5,7 @@ import type { StorageAnswer } from './storage-answer.ts';
 import { ServerFaults, type ServerFaultEffect } from './server-faults.ts';
 
 export interface StorageServerOptions {
-  /** PEM texts; enable HTTPS. */
+  /** A certificate and key in PEM format. Setting them enables HTTPS. */
   tls?: { cert: string; key: string };
   clock?: () => number;
 }
@@ -22,14 +22,14 @@ export interface StorageSeen {
 
 type HeadersOf = Readonly<Record<string, string | undefined>>;
 
-/** HTTP server for the imitation of an object storage service: records requests and injects faults. */
+/** The HTTP server on which the mock object stores are based. It records requests and injects faults. */
 export abstract class StorageServer<
   Request extends { operation: string; method: string; headers: HeadersOf },
   Effect extends { kind: string } = ServerFaultEffect,
 > implements AsyncDisposable {
   readonly faults = new ServerFaults<Request, Effect | ServerFaultEffect>();
   readonly seen: StorageSeen[] = [];
-  /** Maximum number of concurrent requests. */
+  /** The highest number of concurrent requests so far. */
   inFlightMax = 0;
   readonly #options: StorageServerOptions;
   readonly #server: Server;
@@ -129,7 +129,7 @@ const COMMON = [
   'trickle',
 ] satisfies ServerFaultEffect['kind'][];
 
-/** Faults that only one service has are handled by its own server. */
+/** Returns true for a fault that this base class injects. Faults that are specific to one service are handled by its subclass. */
 function isCommon(effect: { kind: string } | undefined): effect is ServerFaultEffect {
   return effect !== undefined && (COMMON as string[]).includes(effect.kind);
 }

@@ -1,9 +1,9 @@
 export interface StoredVersion {
   key: string;
   body: Buffer;
-  /** Microseconds since the epoch; no two versions have the same. */
+  /** The creation time in microseconds since the epoch. It is unique for each version. */
   createdAtUs: number;
-  /** When it stopped being the current one. */
+  /** When this version stopped being the current version. */
   endedAtMs?: number;
   lock?: { untilMs: number; isLocked: boolean };
   /** The MD5 or CRC-32C that the service keeps, in base64. */
@@ -17,12 +17,12 @@ export class VersionedObjects {
   keepsVersions = false;
   /** The lock that each new version gets. */
   defaultLock: { days: number; isLocked: boolean } | undefined;
-  /** Listings are in the order of this text. */
+  /** Returns the string by which a key is sorted in listings. */
   sortKey = (key: string): string => key;
   readonly #versions = new Map<string, StoredVersion[]>();
   #lastUs = 0;
 
-  /** Returns the version that was created at that time, or else the current one. */
+  /** Returns the version that was created at `createdAtUs`, or the current version if no time is given. */
   find(key: string, createdAtUs?: number): StoredVersion | undefined {
     return this.#versions
       .get(key)
@@ -33,7 +33,7 @@ export class VersionedObjects {
     return (this.find(key)?.lock?.untilMs ?? 0) > nowMs;
   }
 
-  /** With versioning, both services let a new version take the place of a locked one. */
+  /** Returns true if a lock prevents overwriting the key. With versioning, a new version can be written on top of a locked version. */
   isIrreplaceable(key: string, nowMs: number): boolean {
     return !this.keepsVersions && this.isLocked(key, nowMs);
   }
@@ -56,7 +56,7 @@ export class VersionedObjects {
     else if (current !== undefined) current.endedAtMs = nowMs;
   }
 
-  /** Lists in the order of the keys, the oldest version of each first. `token` is the `next` of the page before. */
+  /** Lists one page, sorted by key and then from the oldest to the newest version. `token` is the `next` of the previous page. */
   page(query: { prefix: string; from: string; withVersions: boolean; size: number; token: string | null }): {
     versions: StoredVersion[];
     next: string | undefined;
@@ -77,7 +77,7 @@ export class VersionedObjects {
   }
 }
 
-/** Returns the part of an object that a Range header asks for; undefined if it has no byte of it. */
+/** Returns the part of an object that a Range header requests, or undefined if the range is completely outside the object. */
 export function rangeOf(
   body: Buffer,
   header: string | undefined,

@@ -1,4 +1,4 @@
-/** Description of a panel, limited to the options that ours need; `dashboardJson` converts it to Grafana's JSON. */
+/** A dashboard panel, with only the options that our dashboards need. `dashboardJson` converts it to Grafana's JSON. */
 export interface Panel {
   title: string;
   /** What the values mean, and when to investigate. */
@@ -8,11 +8,11 @@ export interface Panel {
   unit: 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit' | 'dateTimeFromNow';
   /** PromQL, and the legend. In a table, the legend is the title of the value column; '' hides the column. */
   queries: readonly (readonly [expr: string, legend: string])[];
-  /** Yellow and red from these values on; with `below`, lower values are worse. */
+  /** The values at which the panel turns yellow and red. With `below`, lower values are worse. */
   thresholds?: { warn: number; bad: number; below?: boolean };
   /** For values that are far from zero and close to each other: the axis need not include zero. */
   anyScale?: true;
-  /** Number of the 24 columns; default 12. */
+  /** The width, in columns of Grafana's 24-column grid. The default is 12. */
   width?: 6 | 8 | 12 | 24;
 }
 
@@ -20,7 +20,7 @@ export interface Dashboard {
   uid: string;
   title: string;
   description: string;
-  /** Selectable at the top of the dashboard; the query names the metric that has the label. */
+  /** The drop-down filters at the top of the dashboard. Each offers the values that a label has in `metric`. */
   variables: readonly { name: string; label: string; metric: string }[];
   rows: readonly { title: string; panels: readonly Panel[] }[];
 }

@@ -11,7 +11,7 @@ interface Definition {
   spec: { names: { kind: string }; versions: { schema: { openAPIV3Schema: JsonSchema } }[] };
 }
 
-/** Returns what this checkout declares. */
+/** Returns the public interfaces that this checkout declares. */
 export async function readDeclarations(): Promise<Declarations> {
   const definitions = Object.values(resourceDefinitions()) as Definition[];
   return {
@@ -33,7 +33,10 @@ export async function readDeclarations(): Promise<Declarations> {
   };
 }
 
-/** A gateway adds all routes only with a fleet and with sign-in. It does not listen here, so neither has to answer. */
+/**
+ * Returns the gateway's routes. The gateway has all routes only with a fleet and sign-in configured. It never listens here, so neither has
+ * to work.
+ */
 async function readRoutes(): Promise<Declarations['routes']> {
   const subscribe = () => ({ closed: Promise.resolve(), unsubscribe: () => undefined });
   await using gateway = await createGateway({

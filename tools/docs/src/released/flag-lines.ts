@@ -1,6 +1,6 @@
 import type { Command, NamedFlag } from '@etcd-ops/cli';
 
-/** Returns the line of a command as `released-flags.slow.test.ts` of the command line reads it. */
+/** Returns a command and its flags as one line, in the format that the CLI's `released-flags.slow.test.ts` reads. */
 export function flagLine(
   { name, argument }: Command,
   flags: readonly NamedFlag[],

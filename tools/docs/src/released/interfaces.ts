@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
-/** The names that programs can rely on, by place: `{ 'metric etcd_ops_up': ['gauge', 'cluster'] }`. */
+/** The names that other programs can rely on, grouped by interface: `{ 'metric etcd_ops_up': ['gauge', 'cluster'] }`. */
 export type Interfaces = Record<string, string[]>;
 
-/** What a version declares. */
+/** The public interfaces that a version of etcd-ops declares. */
 export interface Declarations {
   messages: readonly { title: string; schema: z.ZodType }[];
   roles: readonly { name: string; publish: readonly string[]; subscribe: readonly string[] }[];
@@ -11,7 +11,7 @@ export interface Declarations {
   routes: Readonly<Record<string, Readonly<Record<string, Route>>>>;
   /** The schemas of the custom resources, by kind. */
   resources: Readonly<Record<string, JsonSchema>>;
-  /** The variables of each service. */
+  /** The environment variables of each service. */
   variables: Readonly<Record<string, readonly string[]>>;
   logEvents: readonly string[];
   metrics: readonly { name: string; type: string; labels: Readonly<Record<string, string | readonly string[]>> }[];
@@ -42,17 +42,19 @@ interface Route {
   responses?: Record<string, Content>;
 }
 
-/** A place with this ending lists what a sender must give. Its list may shrink, while all others may only grow. */
+/**
+ * An entry whose key has this suffix lists the required fields. That list may shrink between releases, while all other lists may only grow.
+ */
 export const REQUIRES = ' requires';
 
-/** Separates a field from the pattern of its text. Patterns may change, so they are not recorded. */
+/** Separates a field name from the regular expression for its value. Patterns may change, so they are not recorded. */
 export const PATTERN = '~';
 
 export function listInterfaces(declared: Declarations): Interfaces {
   const places: (readonly [string, readonly string[]])[] = [
     ...declared.messages.flatMap(({ title, schema }) => {
       const json = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
-      // The rest of a title is prose, which may change.
+      // Use only the first part of the title, because the rest is a description that may change.
       const place = `message ${title.replaceAll('`', '').replace(/, (?!request$|answer$).*/, '')}`;
       return title.endsWith(', request') ? requestPlaces(place, json) : [[place, fieldNames(json)] as const];
     }),
@@ -85,7 +87,7 @@ export function findBreaks(released: Interfaces, today: Interfaces): string[] {
 function labelNames(labels: Declarations['metrics'][number]['labels']): string[] {
   return Object.entries(labels).flatMap(([label, values]) => [
     label,
-    // An open label has a word or a phrase that describes it, instead of its values.
+    // Skip descriptions. A label without a fixed set of values has a word or a phrase that describes it, instead of a list.
     ...(typeof values === 'string' ? [] : values.filter((one) => !one.includes(' ')).map((one) => `${label}=${one}`)),
   ]);
 }
@@ -113,7 +115,7 @@ function routePlaces(place: string, { parameters = [], requestBody, responses }:
   return [...requestPlaces(place, request), [`${place}, answer`, fieldNames(answer)] as const];
 }
 
-/** A value stays allowed if its field has become a text whose pattern it matches. */
+/** Returns true if a released name still exists. An enum value also counts if its field is now a string whose pattern matches the value. */
 function isKept(name: string, kept: readonly string[]): boolean {
   if (kept.includes(name)) return true;
   const [, path, value] = /^([^=]+)=(.*)$/.exec(name) ?? [];

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { JSON_FIELDS } from '../json-fields.ts';
 import { FIXTURES, recordedReleases } from './recorded-interfaces.ts';
 
-/** True when a path is a field today, holds fields, or lies in an object with any keys. */
+/** Returns true if a path is a current field, is the parent of current fields, or is inside an object with arbitrary keys. */
 function isKept(path: string, today: readonly string[]): boolean {
   const own = path.replace(/\.\*$/, '');
   return today.some(

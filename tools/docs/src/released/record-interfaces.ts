@@ -1,4 +1,4 @@
-// Records what programs can rely on in this checkout, for the tests of later versions: node record-interfaces.ts 0.4
+// Records the public interfaces of this checkout, so that later versions can be tested against them: node record-interfaces.ts 0.4
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMMANDS, flagsOf, spellings } from '@etcd-ops/cli';

@@ -10,7 +10,9 @@ export function recordedReleases(): string[] {
   return releases.toSorted((left, right) => left.localeCompare(right, 'en', { numeric: true }));
 }
 
-/** A file has a line `place: name name ...` for each place, with only the names that its release added. */
+/**
+ * Reads the recorded interfaces of a release. Its file has a line `interface: name name ...` with only the names that the release added.
+ */
 export function readRecorded(release: string): Interfaces {
   const lines = readFileSync(join(FIXTURES, `interfaces-${release}.txt`), 'utf8')
     .trimEnd()
