@@ -29,7 +29,7 @@ const WARM_UP_MS = 1_000;
 const PLAIN_MS_MAX = 20_000;
 /** etcd warns of requests that take longer (`--warning-apply-duration`). */
 const SLOW_WRITE_MS = 100;
-/** Any backlog is watched, however large, instead of being read from a full. */
+/** Settings that make the watcher catch up through a watch however far behind it is, instead of reading a full snapshot. */
 const WATCHED_WHOLE = {
   ETCD_OPS_PLAIN_BYTES_MAX: String(2 ** 30),
   ETCD_OPS_SEGMENTS_BYTES_MAX: String(2 ** 30),
@@ -53,7 +53,7 @@ async function compareCpu(): Promise<void> {
   const events = revisions * eventsPerRevision;
   await using stage = await CaptureStage.open();
   const { endpoints } = stage.etcd;
-  // The watcher's history starts before the load, so that its first full does not already contain the rows.
+  // Start the watcher's history before the load, so that its first full snapshot does not already contain the rows.
   {
     await using watcher = await stage.spawn('watcher');
     await until(
@@ -144,7 +144,7 @@ async function compareCatchUp(behind: number): Promise<void> {
   say(`${behind} revisions were written in ${filled.seconds.toFixed(1)} s`);
   const quiet = await load(endpoints, { count: 2_000, perSecond: 500, writers: 64 });
   sayWriters('no catch-up runs', quiet);
-  // The first read of a backlog also makes etcd's heap grow, which would count against whoever comes first.
+  // Warm up etcd. The first catch-up makes etcd's heap grow, which would slow down whichever client is measured first.
   await plainCatchUp(stage, behind, WARM_UP_MS);
   const own = await ownCatchUp(stage, behind);
   const plain = await plainCatchUp(stage, behind, PLAIN_MS_MAX);

@@ -3,9 +3,10 @@
  *
  *     node bench/src/console-bench.ts [--clusters 1000] [--readers 50] [--seconds 15] [--runs 5] [--live]
  *
- * Runs `bin/etcd-ops service gateway` as users do, with a restorer and NATS beside it. Each reader does what an open page does: the list of
- * clusters every 5 s, and keys of a moment. `--live` runs `etcd-ops ui` instead, where each reader also follows the changes of a running
- * etcd. Where Debian's Chromium is installed, it opens the list in new browsers, before the readers begin and beside them. Needs Linux.
+ * Runs `bin/etcd-ops service gateway` as users do, with a restorer and NATS. Each reader sends the requests of an open page: the list of
+ * clusters every 5 s, and the keys at a point in time. `--live` runs `etcd-ops ui` instead, and each reader also follows the changes of a
+ * running etcd. If Debian's Chromium is installed, the benchmark also opens the list in new browsers, both before and while the readers
+ * run. Needs Linux.
  *
  * To profile the gateway, set ETCD_OPS_BENCH_NODE_OPTIONS, for example to `--cpu-prof --cpu-prof-dir=/tmp/prof`. Appends to
  * bench/results/console-<date>.txt.

@@ -1,10 +1,10 @@
 /**
- * Measures `etcd-ops ui` over a chain of more than 1 GB: the first load, and pages of keys of a moment that is open.
+ * Measures `etcd-ops ui` on a backup chain of more than 1 GB: the first load, and paging through the keys of an opened point in time.
  *
  *     node bench/src/console-keys-bench.ts [--keys 1000000] [--runs 5]
  *
- * Every run reads another moment, compared with the newest one as the page does, so no answer comes from a cache. Needs Debian's Chromium.
- * Appends to bench/results/console-<date>.txt.
+ * Every run reads a different point in time, so no response comes from a cache. Like the page, it compares that state with the newest one.
+ * Needs Debian's Chromium. Appends to bench/results/console-<date>.txt.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -23,7 +23,7 @@ const PROGRAM = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
 const FOLDER = '/registry/bench/';
 const SHAPE = { name: 'keys', keys, fullRows: 1_000_000, valueBytes: 1_000 };
 const DELTAS = { deltas: 10, deltaRows: 50_000, deltaValueBytes: 1_000 };
-/** Between the moments of two runs, and between the first one and the newest state. */
+/** The distance between the revisions that consecutive runs read, and between the first run's revision and the newest revision. */
 const STEP_REVISIONS = 5_000;
 const WAIT_MS = 120_000;
 
@@ -69,7 +69,7 @@ async function open(moment: string): Promise<void> {
   await until(isOpen, { timeoutMs: WAIT_MS, message: () => `${moment} did not open` });
 }
 
-/** Opens a moment that no run has read yet. */
+/** Opens a point in time that no run has read yet. */
 async function nextMoment(run: number): Promise<string> {
   const moment = `${revision - (run + 1) * STEP_REVISIONS - moments++}@1`;
   await open(moment);

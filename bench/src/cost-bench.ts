@@ -22,7 +22,7 @@ const { values } = parseArgs({
     /** Writes that are sent together. etcd syncs them together, which saves it much CPU and makes the comparison harder. */
     burst: { type: 'string', default: '10' },
     beside: { type: 'string' },
-    /** The services write CPU profiles there, which raises their figures. */
+    /** A folder in which the services write CPU profiles. Profiling increases the measured costs. */
     profile: { type: 'string' },
   },
 });

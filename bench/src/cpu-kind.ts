@@ -38,7 +38,7 @@ function flagsOfCpu(): ReadonlySet<string> {
 /** Enough for a tenth of a second on the fastest CPU. */
 const CLOCK_BYTES = 128 * 1024 * 1024;
 
-/** Returns the MB of a file that `sha256sum` hashes per second of CPU time: shows how fast the machine is at the moment. */
+/** Returns how many MB `sha256sum` hashes per second of CPU time, as a measure of the machine's current speed. */
 export async function sha256Clock(path: string, bytes: number, { env }: CpuKind): Promise<number> {
   const { cpuMs } = await timedRun(['sh', '-c', `head -c ${CLOCK_BYTES} "$0" | sha256sum`, path], env);
   return Math.round(Math.min(bytes, CLOCK_BYTES) / 1000 / cpuMs);

@@ -132,8 +132,8 @@ async function runLiveJobs(data: BenchData, tools: Tools, kind: CpuKind): Promis
 }
 
 /**
- * Returns the order of a round, in which each contestant takes its turn to be first: what the previous one leaves in caches and in free
- * memory is part of the measurement.
+ * Returns the order in which the compared tools run in a round. Each tool gets to run first in some round, because the caches and free
+ * memory that the previous tool leaves behind affect the measurement.
  */
 function rotated(count: number, by: number): number[] {
   return Array.from({ length: count }, (_, index) => (index + by) % count);

@@ -28,7 +28,7 @@ import {
 /** Data for a benchmark. Rows are puts, one per revision; the same shape gives the same bytes. */
 export interface Shape {
   name: string;
-  /** Rows in the full. */
+  /** The number of rows in the full snapshot. */
   fullRows: number;
   /** Size of a value, without the key and the other fields of the row. */
   valueBytes: number;
@@ -44,8 +44,8 @@ export interface Shape {
   /** Values are cut from this much noise. The default of 1 MiB fits into the window of zstd, which then finds the repetitions. */
   noiseBytes?: number;
   /**
-   * The repository records that the cluster kept this many revisions in a file of the full's size, or all of them in a file that grew.
-   * Otherwise it is like one of 0.2.
+   * If set, the repository records that the cluster kept this many revisions in a database of the full snapshot's size. With `all`, it kept
+   * every revision and the database grew. If unset, the repository has no such record, as in release 0.2.
    */
   keptRevisions?: number | 'all';
 }
@@ -75,7 +75,7 @@ export const SHAPES = {
     deltaValueBytes: 235,
     keptRevisions: 'all',
   },
-  // A chain ends when its deltas have as many plain bytes as its full.
+  // A chain ends when the uncompressed size of its deltas reaches that of its full snapshot.
   busyWorst: { ...busy, name: 'busy, the end of a chain', deltas: 36, deltaRows: 120_000, keptRevisions: 70_000 },
   busy3gb: { ...busy, name: 'busy, 3 GB without facts', deltas: 300, deltaRows: 1_000_000 },
   busy30gb: { ...busy, name: 'busy, 30 GB without facts', deltas: 3000, deltaRows: 10_000_000 },
@@ -88,7 +88,7 @@ export interface BenchData {
   /** A repository for the command line: `--bucket` and `--cluster-name`. */
   bucket: string;
   cluster: string;
-  /** The full: a snapshot as written by `etcdctl snapshot save`. */
+  /** The path of the full snapshot, in the format of `etcdctl snapshot save`. */
   fullPath: string;
   fullBytes: number;
   deltaBytes: number;

@@ -39,7 +39,7 @@ export interface Tools {
 
 const API = { ETCDCTL_API: '3' };
 
-/** Jobs on the full of a shape. */
+/** Returns the benchmark jobs that use only the full snapshot of a data set. */
 export function fullJobs(data: BenchData, tools: Tools): Job[] {
   const { shape, fullPath } = data;
   const dir = join(tools.scratch, 'data');
@@ -110,7 +110,7 @@ export function fullJobs(data: BenchData, tools: Tools): Job[] {
   ];
 }
 
-/** Jobs on a full with deltas. */
+/** Returns the benchmark jobs that use a full snapshot and its deltas. */
 export function chainJobs(data: BenchData, tools: Tools): Job[] {
   const dir = join(tools.scratch, 'data');
   const copy = join(tools.scratch, 'copy');

@@ -16,7 +16,7 @@ let held: Buffer = Buffer.alloc(0);
 let bytes = 0;
 for await (const block of member.snapshot({ recycle: true })) {
   const written = file.write(block, 0, block.length, bytes);
-  // The last 32 bytes are the hash of those before, so they are held back.
+  // Keep back the last 32 bytes, because the stream ends with a hash of the preceding data.
   const ready = Math.max(0, held.length + block.length - 32);
   const ofHeld = Math.min(ready, held.length);
   hash.update(held.subarray(0, ofHeld)).update(block.subarray(0, ready - ofHeld));

@@ -19,7 +19,7 @@ const PROBE_MS = 100;
 const LAUNCHER = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
 const RESTORED = '/var/restored';
 const DATA = '/var/lib/etcd/default';
-/** etcd compacts after a start with a raised revision, which must not count for the next run. */
+/** Waits for the compaction that etcd runs after starting with a bumped revision, so that it does not affect the next run. */
 const AWAIT_COMPACTION = `start=$(systemctl show --value -p InvocationID etcd)
   timeout 120 sh -c "until journalctl _SYSTEMD_INVOCATION_ID=$start | grep -q 'finished scheduled compaction'; do sleep 0.5; done"`;
 
@@ -63,7 +63,7 @@ function usualScript(token: string): string {
   ].join('\n');
 }
 
-/** etcd counts as away for the longest time between two acknowledged writes. */
+/** Runs and times a command. etcd's downtime is measured as the longest interval between two acknowledged writes. */
 async function measure(command: string[]): Promise<TimedRun & { awayMs: number }> {
   for (const host of hosts) await host.run(`${AWAIT_COMPACTION}; rm -rf ${DATA}.* ${DATA}/member.lost-*`);
   await bash('sync -f /var');

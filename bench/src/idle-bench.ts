@@ -3,9 +3,9 @@
  *
  *     node bench/src/idle-bench.ts --beside ../etcd-ops-0.4 [--clusters 1000] [--seconds 300]
  *
- * Each version has a fleet like that of scale.ts, in one `up`. Both are measured at the same time, so other load on the machine disturbs
- * them alike, and both meet the same ticks of their schedules. The first of two windows has the work that follows a start: the checks of
- * rights, the first writer records, and a reading of each repository. Needs Linux.
+ * Each version runs a fleet like the one in scale.ts, in one `up` process. Both are measured at the same time, so other load on the machine
+ * affects them equally, and the same scheduled times fall into both measurements. There are two measurement windows. The first includes the
+ * startup work: the permission checks, the first writer records, and one read of each repository. Needs Linux.
  */
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
@@ -19,7 +19,9 @@ const { values } = parseArgs({
   options: {
     beside: { type: 'string' },
     clusters: { type: 'string', default: '1000' },
-    /** The longest period of an idle cluster, that of its witnesses. A shorter window meets them by chance. */
+    /**
+     * The default is the longest period of an idle cluster, at which hashes are recorded from etcd. A shorter window may miss that work.
+     */
     seconds: { type: 'string', default: '300' },
   },
 });

@@ -4,7 +4,7 @@
  *     node bench/src/instances-bench.ts [--jobs capture,deltas,fulls,restores] [--cores 0.1] [--seconds 20] [--rounds 3]
  *
  * Each instance has the same small CPU quota, so that a small machine can show a gain. Two fleets of real etcds run at the same time, so
- * other load disturbs them alike. They have no scheduler: the benchmark orders each job. Needs Linux and root.
+ * other load affects them equally. They have no scheduler, so the benchmark requests each job. Needs Linux and root.
  */
 import { parseArgs } from 'node:util';
 import { describeMachine, interruption } from './scale/conditions.ts';

@@ -1,10 +1,11 @@
 /**
- * Shows whether a daemon levels off, in a life in which a minute stands for a day:
+ * Shows whether the resource usage of a daemon levels off, in an accelerated run in which one minute represents one day:
  *
  *     node bench/src/life-bench.ts [--minutes 60] [--writes 5]
  *
- * Each minute has a full, a proof, a merge, a compaction and retention, which keeps seven fulls. The last third of the run is compared with
- * the second, because the first fills the bucket. Exits with 1 if something still grows that has no limit. Needs Linux.
+ * Each minute has a full snapshot, a test restore, a merge, a compaction and a retention run that keeps seven full snapshots. The last third
+ * of the run is compared with the second third, because the bucket is still filling during the first. Exits with code 1 if a value that has
+ * no limit is still growing. Needs Linux.
  */
 import { randomBytes } from 'node:crypto';
 import { readdir, stat, writeFile } from 'node:fs/promises';

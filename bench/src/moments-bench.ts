@@ -1,10 +1,10 @@
 /**
- * Measures reads of any moment, and undelete beside other writers, as whole processes:
+ * Measures point-in-time reads, and undelete while other clients write. Each measurement covers a whole process:
  *
  *     node bench/src/moments-bench.ts [--runs 5] [--jobs reads,undelete] [--scratch DIR] [--keys 300000 --rows 900000 --value-bytes 1000]
  *
- * The repository: a full with these keys and rows, by default of 1.24 GB, and deltas that change 100,000 keys. Appends to bench/results/moments-<date>.txt.
- * The peer has no deltas: it restores the full alone with etcdutl, starts an etcd and asks it for the key.
+ * The repository has a full snapshot with these keys and rows (1.24 GB by default), and deltas that change 100,000 keys. The baseline uses
+ * no deltas: it restores only the full snapshot with etcdutl, starts an etcd and reads the key. Appends to bench/results/moments-<date>.txt.
  */
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';

@@ -8,7 +8,7 @@ export interface LinkLimits {
   bytesPerSecond: number;
 }
 
-/** Bytes that are on their way in one direction. Beyond them, the sender is held back. */
+/** The maximum number of bytes in flight in one direction. Beyond this limit, the sender is paused. */
 const WINDOW_BYTES = 1024 * 1024;
 /** Timers are set at most this often, so that the link leaves the processor to the contestants. */
 const TICK_MS = 10;

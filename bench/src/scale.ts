@@ -5,7 +5,7 @@
  *
  * Runs three `up` with all services in each, as docs/SCALING.md advises for one machine; with `--together 0`, each service is a separate
  * process, as in docker-compose.yml. All are scraped every 15 s. NATS keeps its store in files, and the object store is an S3 server that
- * counts requests. One process imitates most clusters; some are real etcds. Needs Linux. Appends to bench/results/scale-<date>.txt.
+ * counts requests. One process simulates most clusters, and a few are real etcds. Needs Linux. Appends to bench/results/scale-<date>.txt.
  */
 import { appendFile, mkdir } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';
@@ -37,7 +37,7 @@ const { values } = parseArgs({
   },
 });
 
-/** Timeouts until all clusters are watched, and then until all have their first full. */
+/** The timeouts until all clusters are watched, and then until all have their first full snapshot. */
 const START_MS_MAX = 5 * 60_000;
 const FULLS_MS_MAX = 3 * 60_000;
 /** Maximum duration of the first collections after that. */
@@ -161,7 +161,7 @@ async function start(stage: ScaleStage): Promise<void> {
   await say(`all are watched after ${since()}`);
   let found = 0;
   const haveAll = async (): Promise<boolean> => (found = (await s3.ask({ suffix: '.db.json' })).found) >= clusters;
-  // On a slow or busy machine the measurement continues with the fulls it has.
+  // Ignore a timeout. On a slow or busy machine, the measurement continues with the full snapshots that exist so far.
   await until(haveAll, { timeoutMs: FULLS_MS_MAX, message: () => 'no', signal }).catch(() => signal.throwIfAborted());
   await say(`${found} of ${clusters} have their first full after ${since()}`);
   const after = await sample(stage);
@@ -169,7 +169,7 @@ async function start(stage: ScaleStage): Promise<void> {
   await sayAll(describeWindow({ from: before, to: after, seconds: (performance.now() - begun) / 1_000 }, clusters));
 }
 
-/** Waits until the first collections and the other one-time work after the first full are over. */
+/** Waits for the first garbage collections, and the other one-time work that follows the first full snapshot, to finish. */
 async function becomeCalm({ s3, clusters, signal }: ScaleStage): Promise<void> {
   const begun = performance.now();
   const requests = async (): Promise<number> => sum(Object.values((await s3.ask({})).requests));

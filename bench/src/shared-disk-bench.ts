@@ -1,5 +1,5 @@
 /**
- * Measures what etcd's clients feel while the daemon works on the leader's disk:
+ * Measures the effect on etcd's clients while the daemon uses the same disk as the leader:
  *
  *     TMPDIR=/dev/shm unshare -m node bench/src/shared-disk-bench.ts [--megabytes 500,2000] [--rates 125,30]
  *       [--jobs full,proof] [--random-share 0.25] [--checkout DIR] [--followers DIR] > bench/results/shared-disk-<date>.txt
@@ -7,7 +7,7 @@
  * A client begins 25 writes a second, whether or not the earlier ones have ended. `written` and `space` are multiples
  * of the database, and `written` leaves out what the client's writes cost an idle disk. `--checkout` measures another
  * version. Needs Linux, root, FUSE, etcd 3.5, MinIO, and in TMPDIR twelve times the size of the database.
- * `--followers` takes the data of the other two members to a quiet disk, which leaves memory for a large proof's etcd.
+ * `--followers` moves the data of the other two members to an idle disk, which frees memory for the etcd of a large test restore.
  */
 import { rm } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';

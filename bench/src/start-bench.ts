@@ -1,10 +1,11 @@
 /**
- * Measures how long short commands take, as whole processes beside Node.js alone:
+ * Measures how long short commands take as whole processes, compared with starting Node.js alone:
  *
  *     node bench/src/start-bench.ts [--runs 15] [--scratch DIR] [--released DIR]
  *
- * The repository has one full and two deltas, 53 kB in all. The commands "on a host" have no flags: they find saved settings, a daemon, and
- * its etcd of 50 keys. `--released` names the checkout of an earlier release. Contestants take turns. Appends to bench/results/start-<date>.txt.
+ * The repository has one full snapshot and two deltas, 53 kB in total. The commands labelled "on a host" have no flags. They find saved
+ * settings, a daemon, and its etcd with 50 keys. `--released` names the checkout of an earlier release. The compared commands run
+ * alternately. Appends to bench/results/start-<date>.txt.
  */
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';

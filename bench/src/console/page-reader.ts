@@ -16,7 +16,7 @@ interface PageReaderOptions {
   user: string;
   password: string;
   cluster: string;
-  /** The moment whose keys are read. */
+  /** The point in time whose keys are read. */
   moment: string;
   signal: AbortSignal;
 }
@@ -48,7 +48,7 @@ export class PageReader {
     await buffer(answer);
   }
 
-  /** Waits until the moment is open. */
+  /** Waits until the point in time has been opened for reading. */
   async openMoment(): Promise<void> {
     for (;;) {
       const answer = await this.#send(this.#ofMoment(''));
@@ -61,7 +61,7 @@ export class PageReader {
     }
   }
 
-  /** Reads the list of clusters and keys of the moment until the signal aborts. */
+  /** Reads the list of clusters, and the keys at the point in time, until the signal aborts. */
   async read(): Promise<void> {
     const { signal, cluster } = this.#options;
     try {

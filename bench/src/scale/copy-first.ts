@@ -8,8 +8,9 @@ const DAY_MS = 86_400_000;
 export type CopyFirst = (cluster: string, index: number) => Promise<void>;
 
 /**
- * A thousand first fulls take five minutes, but the imitated clusters differ only in their ids, which follow each other. So this waits for
- * the first full and position of one cluster, and the others begin with copies, as in a fleet that has run before.
+ * Waits for the first full snapshot and position of one cluster, and returns a function that copies them to other clusters. Those clusters
+ * then start as in a fleet that has run before. Taking a thousand full snapshots would need five minutes, and the simulated clusters differ
+ * only in their consecutive ids.
  */
 export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Promise<CopyFirst> {
   const read = async () => ({

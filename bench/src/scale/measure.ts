@@ -6,14 +6,14 @@ import type { ServiceReading } from './service-group.ts';
 import type { StandInReport } from './stand-in.ts';
 import type { ScaleStage } from './stage.ts';
 
-/** All measurements at one moment. */
+/** All measurements that were taken at one time. */
 interface Sample {
   atMs: number;
   services: ServiceReading[];
   nats: NatsReport;
   s3: S3Report;
   standIn: StandInReport;
-  /** CPU time of the processes that imitate the etcds and the store; the services cannot use it. */
+  /** The CPU time of the processes that simulate the etcds and the store. That time is not available to the services. */
   standInCpuSeconds: number;
   s3CpuSeconds: number;
 }

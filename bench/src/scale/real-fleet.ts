@@ -51,7 +51,7 @@ export interface RealFleet extends AsyncDisposable {
   signal: AbortSignal;
 }
 
-/** Starts real etcds, NATS and separate services that store with zstd in a folder. Resolves when each cluster has its first full. */
+/** Starts real etcds, NATS and separate services, which write zstd backups to a folder. Resolves when each cluster has a full snapshot. */
 export async function startRealFleet(options: RealFleetOptions): Promise<RealFleet> {
   const { counts, checkout, signal, fsync = false } = options;
   await using stack = new AsyncDisposableStack();

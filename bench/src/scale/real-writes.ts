@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const PERIOD_MS = 1_000;
 
-/** Makes one write per second to each of the real etcds, the same rate as for imitated clusters, until it is disposed. */
+/** Writes once per second to each real etcd, the same rate as in the simulated clusters, until it is disposed. */
 export class RealWrites implements AsyncDisposable {
   /** The last revision of each etcd. */
   readonly revisions: number[];

@@ -8,7 +8,7 @@ export interface S3Question {
   suffix?: string;
   /** Lists the keys with this prefix. */
   prefix?: string;
-  /** Copies the fulls and records of the cluster `first` to another one. The answer has no count of objects. */
+  /** Copies the full snapshots and records of the cluster `first` to another cluster. The reply does not include an object count. */
   copy?: { first: string; cluster: string; clusterId: string };
 }
 

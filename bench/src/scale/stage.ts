@@ -18,7 +18,7 @@ import { startStandIn, type StandInProcess } from './stand-in.ts';
 
 export interface ScaleOptions {
   clusters: number;
-  /** Number of real etcds with one member, in addition to the imitated ones. */
+  /** The number of real single-member etcds, in addition to the simulated clusters. */
   real: number;
   replicas: number;
   counts: ServiceCounts;
@@ -109,8 +109,8 @@ export class ScaleStage implements AsyncDisposable {
 
   /**
    * Registers all clusters at once, like `etcd-ops apply` with a file: a stream and a spec for each.
-   * @param isBackedUp For `up` and imitated clusters: they need no first full.
-   * @param stopsServices Stops them before, so that their restart meets all clusters at once.
+   * @param isBackedUp Starts the simulated clusters with an existing backup, so that they need no first full snapshot. Only for `up`.
+   * @param stopsServices Stops the services first, so that they find all clusters at once when they restart.
    */
   async register({ isBackedUp = false, stopsServices = false } = {}): Promise<void> {
     const copyFirst = isBackedUp ? await copierOfFirst(this.bus, this.s3, standInName(0)) : undefined;

@@ -1,4 +1,4 @@
-/** Imitates many etcds in a separate process, so that its resources are not counted as those of the services. */
+/** Simulates many etcds in a separate process, so that its resource usage is not attributed to the services. */
 import { EtcdStandIn } from '@etcd-ops/etcd-client/testing';
 import type { StandInQuestion, StandInReport } from './stand-in.ts';
 

@@ -57,7 +57,7 @@ export async function killOneWatcher(stage: ScaleStage): Promise<Takeover> {
 
 export interface CalmTakeover {
   pid: number;
-  /** Number of imitated clusters that the killed watcher owned. */
+  /** The number of simulated clusters that the killed watcher owned. */
   clusters: number;
   /** Times from the kill until half, 99 of 100, and all of them were watched again; undefined: not in time. */
   halfMs: number | undefined;
@@ -65,7 +65,7 @@ export interface CalmTakeover {
   allMs: number | undefined;
 }
 
-/** Kills the watcher with the most clusters while there are no writes, and waits until each imitated cluster has a watch again. */
+/** Kills the watcher with the most clusters while there are no writes, and waits until each simulated cluster is watched again. */
 export async function killOneInTheCalm({ services, standIn, signal }: ScaleStage): Promise<CalmTakeover> {
   const [first] = await services.owned();
   if (first === undefined) throw new Error('no watcher runs');

@@ -85,7 +85,7 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
   },
 };
 
-/** Gives each cluster a full, and as many changes again in a delta. */
+/** Gives each cluster a full snapshot, and then a delta with the same number of changes. */
 async function fillOnce(fleet: RealFleet, round: number): Promise<void> {
   if (round > 0) return;
   for (const kind of ['full', 'delta'] as const) {

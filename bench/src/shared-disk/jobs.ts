@@ -75,7 +75,7 @@ export const JOBS: Record<string, Job> = {
       assert('base' in summary, JSON.stringify(summary));
     },
   },
-  // The watcher catches up from a full when it is more than 64 MiB behind.
+  // Stay below 64 MiB, because a watcher that is further behind catches up from a full snapshot.
   'catch-up': catchUp(60e6),
   'long-catch-up': catchUp(160e6),
 };

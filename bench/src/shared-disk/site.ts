@@ -68,7 +68,7 @@ export async function startSite(stack: AsyncDisposableStack, options: SiteOption
     ETCD_OPS_IDENTITY_FILE: scratch.file('key'),
     ETCD_OPS_ENCRYPTION_RECIPIENTS: key.recipients[0],
     ETCD_OPS_PROOF_ETCD: findBinary('etcd', ETCD_VERSION)!,
-    // The benchmark orders each job itself.
+    // Keep the scheduler from starting jobs, because the benchmark requests each job itself.
     ETCD_OPS_SCHEDULER_CHAIN_PERCENT: '10000',
   };
   const store = ['--bucket', `s3://${NAME}`, '--store-endpoint', s3.endpoint, '--store-region', 'us-east-1'];
@@ -108,7 +108,7 @@ export async function startSite(stack: AsyncDisposableStack, options: SiteOption
     command: (...words: string[]) => promisify(execFile)(program, words, { env }),
     stopDaemon: () => daemon?.stop(60_000),
 
-    /** Starts the daemon, and waits for its first full. */
+    /** Starts the daemon, and waits for its first full snapshot. */
     async startDaemon(): Promise<void> {
       await spawnDaemon();
       await until(() => hasLogged('A full snapshot was stored'), { ...WAITING, message });

@@ -19,7 +19,7 @@ const WAIT = { timeoutMs: 600_000 };
 
 export interface MeasuredSizes {
   full: Size;
-  /** Undefined where the deltas compress so little that chains end with ordinary fulls. */
+  /** The size of an interim snapshot. It is undefined if the deltas compress so poorly that chains end with ordinary full snapshots. */
   interim: Size | undefined;
   changes: Size;
   /** `etcdctl snapshot save`, then gzip. */
@@ -31,7 +31,7 @@ export interface MeasuredSizes {
 export interface MeasureOptions {
   root: string;
   scratch: string;
-  /** The variables of the daemon. */
+  /** The environment variables of the daemon. */
   settings: Record<string, string>;
   /** Bytes of noise that differ from one value to the next. */
   changingBytes: number;

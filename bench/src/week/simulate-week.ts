@@ -40,7 +40,7 @@ export interface Stored {
   interimFulls: number;
   /** Every revision of this time was restorable at the end. */
   historyMs: number;
-  /** Fulls that were read from etcd, a day. */
+  /** The number of full snapshots that are read from etcd per day. */
   readsPerDay: number;
 }
 

@@ -12,7 +12,7 @@ const RESPONSE = {
   eventCount: 1,
 };
 
-/** Imitates etcd's responses for a segment: one revision per byte, in runs of up to `batch`; may exceed the requested range. */
+/** Simulates etcd's responses for a segment: one revision per byte, in batches of up to `batch`. They may exceed the requested range. */
 function* responses(segment: Segment, head: number, batch: number) {
   for (let from = segment.first; from <= head; from += batch) {
     const lastMain = Math.min(from + batch - 1, head);

@@ -152,7 +152,7 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
         tick,
         createdAt: tick,
       } as const;
-      // The task before stays in the queue for a moment after its result is recorded.
+      // Retry, because the previous task stays in the queue briefly after its result is recorded.
       await eventually(
         async () => (await dispatchTask(fixture.bus, task, { messageId: crypto.randomUUID() })) === 'accepted',
       );

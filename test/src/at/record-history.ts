@@ -53,7 +53,7 @@ export interface RecordedHistory {
 
 const run = promisify(execFile);
 
-/** Writes a random history through a real API server, records what the clients print at several moments, and backs it up. */
+/** Writes a random history through a real API server and backs it up. Records what the clients print at several points in time. */
 export async function recordHistory(directory: string, seed: number): Promise<RecordedHistory> {
   const random = new Random(seed);
   const { chart, encryptionConfig, script } = await writeFiles(directory);
@@ -106,7 +106,7 @@ export async function recordHistory(directory: string, seed: number): Promise<Re
 
 async function create({ call }: TestKubernetes, { collection, object, status }: Sample): Promise<void> {
   const post = (): Promise<KubernetesObject> => call('POST', collection, object);
-  // A custom kind is served a moment after its definition.
+  // Retry, because the API server starts serving a custom resource only shortly after its definition is created.
   const made = await (collection.includes('example.io') ? eventually(post, { timeoutMs: 240_000 }) : post());
   if (status === undefined) return;
   await call('PUT', `${collection}/${object.metadata.name}/status`, {

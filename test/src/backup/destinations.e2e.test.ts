@@ -76,7 +76,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
 
   s3.server.faults.clear();
   await untilRestorable(stores.far, 'prod', 3);
-  // The far store gets all fulls, including those taken during the outage; the near one keeps two.
+  // The far store gets all full snapshots, including those taken during the outage. The near store keeps two.
   await eventually(async () => {
     const there = new Set(await fulls(stores.far));
     return missed.every((key) => there.has(key));

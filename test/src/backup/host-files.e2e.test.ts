@@ -32,7 +32,7 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
   const { stdout } = await ok(...snapshot, '--once', '--files-host', 'cp2', '-o', 'json');
   expect(JSON.parse(stdout)).toMatchObject({ full: { hostFiles: { host: 'cp2', count: 1 } } });
   {
-    // It adds its files to a full that another host took.
+    // This daemon adds its host files to a full snapshot that another host took.
     await using daemon = startCli([...snapshot, ...where, '--files-host', 'cp1']);
     await daemon.printed('Stored the files of this host');
     expect(daemon.errors()).not.toContain(SECRET);

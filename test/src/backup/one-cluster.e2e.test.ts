@@ -40,7 +40,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
       ['snapshot', ...repository, '--endpoints', endpoint, '--state-dir', scratch.file(name), '--http', '127.0.0.1:0'],
       { env },
     );
-  /** The timeline of each full. */
+  /** Returns the timeline of each full snapshot. */
   const fulls = async (): Promise<number[]> => (await backups.fulls()).map(({ manifest }) => manifest.timeline);
 
   await using a = daemon('a', one.endpoint);
@@ -73,7 +73,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   a.child.kill('SIGKILL');
   await a.result;
   await eventually(async () => (await fulls()).includes(2));
-  // The daemon pins the old timeline after the full.
+  // Wait for the pin, because the daemon pins the old timeline only after it has taken the full snapshot.
   await eventually(async () => (await readRetentionRecords(backups.store, 'prod')).pins.length > 0);
   const { stdout } = await backups.run(['check', '--no-etcd', '--no-probe']);
   expect(stdout).toMatch(/sudden data loss.*etcd-ops unpin/s);

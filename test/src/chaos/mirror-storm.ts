@@ -140,7 +140,7 @@ async function compactStored(world: ChaosWorld): Promise<void> {
     .get(positionKey(world.cluster))
     .catch(() => undefined);
   if (stored === undefined) return;
-  // The source may be down at this moment.
+  // Ignore errors, because the source may be down.
   await world.etcd.etcdctl('compact', String(stored.value.revision)).catch(() => undefined);
 }
 

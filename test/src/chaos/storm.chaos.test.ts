@@ -27,7 +27,7 @@ test.for([
     const faults = FAULTS.filter((_, index) => index % 2 === stormSeed - seed);
     const report = await runStorm({ seed: stormSeed, rounds: ROUNDS, faults, world, ...LIGHT_LOAD });
     expect(report.rounds).toHaveLength(ROUNDS);
-    // Proves that the storm did its job: rows were compared, events came in several parts, and more than one writer wrote.
+    // Check that the storm covered its cases: rows were compared, events came in several parts, and more than one daemon was active.
     expect(report.rounds.reduce((sum, { rows }) => sum + rows, 0)).toBeGreaterThan(1_000);
     expect(report.splitEvents).toBeGreaterThan(0);
     expect(report.writers).toBeGreaterThan(1);

@@ -38,7 +38,9 @@ export interface RoundReport {
 export interface StormReport {
   rounds: RoundReport[];
   rssBytesMax: ProcessCheck['rssBytesMax'];
-  /** Number of active writers, of events in several messages, and of scheduled fulls: they show whether the storm did its job. */
+  /**
+   * The numbers of active daemons, of multi-message events and of scheduled full snapshots. They show that the storm covered these cases.
+   */
   writers: number;
   splitEvents: number;
   tickedFulls: number;

@@ -1,6 +1,6 @@
 import { EXPECTED_FAILURES } from './expected-failures.ts';
 
-/** Counts the rounds of a drill as passed, failed, expected to fail, and healed only by a person. */
+/** Counts the rounds of a drill as passed, failed, expected to fail, or recovered only by manual intervention. */
 export class Tally {
   readonly #gaps;
   passed = 0;

@@ -37,7 +37,7 @@ test.each(oldest)('the demo on etcd %s restores the exact state of the running c
   ]);
   expect(report.fork).toMatchObject({ equal: true, timelines: [1, 2] });
   expect(report.equal).toBe(true);
-  // The demo proves nothing unless both fulls and deltas were used, and the mistake made a difference.
+  // The demo is meaningful only if it used both full snapshots and deltas, and if the simulated mistake changed the data.
   const [newest, before] = report.restores;
   expect(report.store.fulls).toBeGreaterThanOrEqual(3);
   expect(report.store.deltas).toBeGreaterThanOrEqual(4);

@@ -14,7 +14,7 @@ export async function isObserved(project: ComposeProject, services: readonly str
     ['--profile', 'observe', 'up', '--wait', '--wait-timeout', '60', '--no-deps', 'prometheus'],
     90_000,
   );
-  // The first scheduled proof would run at night, and it needs a second full for comparison.
+  // The first scheduled test restore would not run until the night, and it needs a second full snapshot for comparison.
   await using operator = await project.connect();
   for (const cluster of ['lone', 'three']) {
     // While a scheduled full is being taken, another one is not queued.

@@ -199,7 +199,7 @@ export async function arrowTo(page: Page, wanted: Locator, key = 'ArrowDown'): P
   expect(await hasFocus(page, wanted), String(wanted)).toBe(true);
 }
 
-/** Leaves a dialog and presses its button again before the page hears the event `close`, as on a busy machine. */
+/** Closes a dialog and presses its button again before the page receives the `close` event, as can happen on a busy machine. */
 export async function escapeAndOpenAgain(page: Page, opener: Locator): Promise<void> {
   await page.evaluate(`addEventListener('close', (event) => event.stopPropagation(), { capture: true, once: true })`);
   await page.keyboard.press('Escape');

@@ -164,7 +164,7 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.keyboard.press('End');
     await page.keyboard.type('-new');
     await page.locator('.command', { hasText: '/default-new' }).waitFor();
-    // A file has no page for restoring. The choice keeps the focus: the next cluster is one key away.
+    // A file has no restore page. The selector keeps the focus, so that one key press selects the next cluster.
     const clusters = page.getByRole('combobox', { name: 'Cluster' });
     await pressByKeyboard(page, clusters, 'ArrowDown');
     await page.getByRole('heading', { name: /^Revisions/ }).waitFor();
@@ -311,7 +311,7 @@ describe('the console in a browser', skipFor(reason), () => {
 
   test('says what to do when the server is gone, and keeps what was read', async () => {
     const { page } = await open({ viewport: { width: 1600, height: 900 } });
-    // A first request that fails is repeated by itself, and its answer would take the button away.
+    // Wait for the first response. The page retries a failed first request automatically, and the response would remove the button.
     await page.getByRole('button', { name: '25 keys deleted' }).waitFor();
     await page.context().setOffline(true);
     await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));

@@ -61,7 +61,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   };
   await call('POST', OVENS.collection, OVENS.object);
   await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
-  // A new kind is served a moment after its definition.
+  // The API server starts serving a custom resource only shortly after its definition is created.
   for (const { collection, object } of namespaceObjects('shop')) {
     await eventually(() => call('POST', collection, object), WAIT);
   }

@@ -26,7 +26,7 @@ export async function openBrowser(): Promise<Browser> {
   const executablePath = findBrowser()!;
   return await chromium.launch({
     executablePath,
-    // Its sandbox needs rights that containers and root do not have; the pages are our own.
+    // Chromium's sandbox does not work in containers or as root. Disabling it is safe, because only our own pages are opened.
     args: ['--no-sandbox', '--disable-gpu'],
     env: { ...process.env, ...(executablePath === UNPACKED_BROWSER ? { LD_LIBRARY_PATH: libraries.join(':') } : {}) },
   });

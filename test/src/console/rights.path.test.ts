@@ -24,7 +24,7 @@ const USERS: Readonly<Record<string, [grants: Grant[], mayRead: Mark[]]>> = {
 const object = (kind: string, text: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'db', namespace: 'shop', uid: kind }, data: { text } });
 const secret = (age: string): string => object('Secret', `${MARKS.secret}${age}`);
-/** The values at two points in time. A Secret is recognised by its key or its value, and a key may have held one earlier. */
+/** The values at two points in time. A Secret is recognised by its key or its value, and a key may have contained a Secret earlier. */
 const VALUES: Readonly<Record<string, [string, string]>> = {
   '/registry/configmaps/shop/db': [
     object('ConfigMap', `${MARKS.plain}old0`),

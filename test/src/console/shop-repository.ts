@@ -18,16 +18,19 @@ export interface ShopRepository {
   cluster: string;
   /** A plain snapshot of the end. */
   snapshot: string;
-  /** When the full was taken; the deletion came 38 minutes and 41 seconds later, the last change after 50 minutes. */
+  /** When the full snapshot was taken. The deletion came 38 minutes and 41 seconds later, and the last change after 50 minutes. */
   fullMs: number;
   /** The last revision at which the namespace was whole. */
   before: number;
   newest: number;
-  /** When a revision after the full was seen. */
+  /** Returns the time at which a revision after the full snapshot was captured. */
   timeOf: (revision: number) => number;
 }
 
-/** A cluster whose namespace `shop` was deleted after 38 minutes of usual changes: a full, and deltas of the 50 minutes after it. */
+/**
+ * Creates a repository with a full snapshot and 50 minutes of deltas. After 38 minutes of ordinary changes, the namespace `shop` is
+ * deleted.
+ */
 export async function shopRepository(scratch: TempDir): Promise<ShopRepository> {
   await using etcd = await startEtcd();
   using keys = new EtcdKeys({ endpoints: etcd.endpoints });

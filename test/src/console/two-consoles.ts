@@ -32,8 +32,8 @@ export type TwoConsoles = { keys: Keys } & Record<Way, { gateway: Gateway; cooki
 type Reach = Pick<GatewayOptions, 'reads' | 'live' | 'fleet'>;
 
 /**
- * Starts an etcd with these revisions from 2 on, stores one full of them, and signs all users in at a console of each way. The cluster has the
- * labels env=prod and team=shop.
+ * Starts an etcd with these revisions, numbered from 2, and stores one full snapshot. Then starts one console for each of `WAYS`, and signs
+ * all users in to both. The cluster has the labels env=prod and team=shop.
  */
 export async function startTwoConsoles(
   owned: AsyncDisposableStack,

@@ -72,7 +72,7 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
   await using kubernetes = await startKubernetes({ tls, controllers: false });
   const { call, etcd } = kubernetes;
 
-  // Admission looks for namespaces, accounts and priority classes in caches, which learn of a new object a moment later.
+  // Admission looks up namespaces, service accounts and priority classes in caches, which receive a new object after a short delay.
   const create = (object: KubernetesObject, namespace: string): Promise<KubernetesObject> =>
     eventually(() => call('POST', `${collectionOf(object.kind, namespace)}?fieldValidation=Strict`, object));
   // A controller would make it.

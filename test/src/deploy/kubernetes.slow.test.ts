@@ -114,7 +114,8 @@ test.for(pods.map(({ file, spec }) => [file, spec] as const))(
   '%s: has the strictest pod security settings',
   ([file, spec]) => {
     expect(spec.automountServiceAccountToken).toBe(false);
-    // Otherwise a service named etcd-ops-http would set ETCD_OPS_HTTP_PORT, and one named etcd would set variables that etcd reads.
+    // Otherwise a Service named etcd-ops-http would set ETCD_OPS_HTTP_PORT, and one named etcd would set environment variables that etcd
+    // reads.
     expect(spec.enableServiceLinks).toBe(false);
     // The keys of kubeadm are readable by root alone.
     const user = file === 'control-plane.yaml' ? { runAsUser: 0 } : { runAsNonRoot: true };

@@ -8,8 +8,8 @@ const read = (path: string): string => readFileSync(join(import.meta.dirname, '.
 const variable = (path: string, name: string): string => new RegExp(`^${name}=(.+)$`, 'm').exec(read(path))![1]!;
 
 /**
- * Returns the ecosystem of Dependabot that reads this mention, if any. Source: the file fetchers and parsers in dependabot-core,
- * docker/lib/dependabot. Only that of Compose reads the default of a variable, and it chooses files by their name.
+ * Returns the Dependabot ecosystem that updates this image reference, if any. Only the Compose ecosystem reads the default of a variable,
+ * and it selects files by name. Source: the file fetchers and parsers in dependabot-core, docker/lib/dependabot.
  */
 function ecosystemOf({ file, line }: PinnedImage): string | undefined {
   if (file.endsWith('Dockerfile')) return line.startsWith('FROM ') ? 'docker' : undefined;

@@ -15,7 +15,7 @@ import type { TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 
 const WAIT = { timeoutMs: 180_000, intervalMs: 250 };
 const TOKEN_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
-/** The variables of deploy/Dockerfile. */
+/** The environment variables that deploy/Dockerfile sets. */
 const OF_IMAGE = {
   ETCD_OPS_HTTP_PORT: '9100',
   ETCD_OPS_STATE_DIR: '/state',
@@ -91,9 +91,10 @@ export interface RunningPod {
 }
 
 /**
- * Does the work of a kubelet for pods that the controllers have created: runs their containers as processes, with the Secrets, ConfigMaps
- * and account of the API server. Folders stand in for volumes, and an address of 127.0.0.0/8 (Linux) for the network of each pod. Names of
- * Services and paths of mounts are replaced in arguments, variables and configuration files. Limits and network policies are not applied.
+ * Acts as a kubelet for the pods that the controllers have created. It runs their containers as processes, with the Secrets, ConfigMaps and
+ * service account from the API server. Volumes are simulated by folders, and each pod's network by an address in 127.0.0.0/8 (Linux).
+ * Service names and mount paths are replaced in arguments, environment variables and configuration files. Resource limits and network
+ * policies are not applied.
  */
 export class PodRunner implements AsyncDisposable {
   /** All containers so far, also those that have ended. */
@@ -101,7 +102,10 @@ export class PodRunner implements AsyncDisposable {
   readonly #kubernetes: TestKubernetes;
   readonly #directory: string;
   readonly #addresses = new Map<string, string>();
-  /** Of the pods of StatefulSets. They stay, because an upgrade replaces such a pod at any moment, and names are resolved only once. */
+  /**
+   * The names of StatefulSet pods. They are never removed, because an upgrade can replace a pod at any time, and names are resolved only
+   * once.
+   */
   readonly #podNames = new Map<string, string>();
   /** Apart from those of other test processes, because the pods keep their ports. */
   readonly #network = `127.${1 + ((process.pid >> 8) % 250)}.${process.pid % 256}`;
@@ -292,7 +296,7 @@ export class PodRunner implements AsyncDisposable {
     return started;
   }
 
-  /** With a token of the pod's own account, so that the rights of the chart apply. */
+  /** Writes a kubeconfig with a token of the pod's service account, so that the chart's RBAC permissions apply. */
   async #writeKubeconfig({ metadata, spec }: Pod, path: string): Promise<string> {
     const account = `/api/v1/namespaces/${metadata.namespace}/serviceaccounts/${spec.serviceAccountName}`;
     const { status } = await this.#kubernetes.call('POST', `${account}/token`, { spec: {} });

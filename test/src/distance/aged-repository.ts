@@ -9,9 +9,9 @@ import { AGE_KEY } from '../fixture/age-keys.ts';
 import { range, SteadyCluster } from './steady-cluster.ts';
 import { DAY_MS, PLACE, survivingBackups, type BackupSettings } from './surviving-backups.ts';
 
-/** Kubernetes compacts this often, and each compaction leaves a witness and a record of facts. */
+/** Kubernetes compacts etcd this often. Each compaction leaves a hash recorded from etcd, and a `facts` record, in the repository. */
 const COMPACTION_MS = 300_000;
-/** Retention keeps this many witnesses. */
+/** Retention keeps this many hashes recorded from etcd. */
 const WITNESSES_MAX = 10_000;
 /** The newest chain then has deltas of an hour, of five minutes and of ten seconds. */
 const END_OF_DAY_MS = (14 * 60 + 39) * 60_000;
@@ -19,7 +19,7 @@ const END_OF_DAY_MS = (14 * 60 + 39) * 60_000;
 export interface Age extends BackupSettings {
   /** The number of whole days before the last one. */
   days: number;
-  /** The age of the newest full, by default over 14 hours. */
+  /** The age of the newest full snapshot. The default is over 14 hours. */
   lastDayMs?: number;
   writeEveryMs: number;
 }
@@ -49,7 +49,7 @@ export async function writeAgedRepository(age: Age, clusterId: bigint, write: Wr
   );
   for (const number of compactions.slice(-WITNESSES_MAX)) await writer.witness(number * COMPACTION_MS);
   for (const timeMs of compactions.map((number) => number * COMPACTION_MS)) {
-    // Outside the window, only the facts around each full stay.
+    // Outside the retention window, only the `facts` records close to each full snapshot are kept.
     const isNearFull = (timeMs + COMPACTION_MS) % DAY_MS <= 2 * COMPACTION_MS;
     if (isNearFull || cluster.revisionAt(timeMs) >= deltas[0]!.first) writer.facts(timeMs);
   }
@@ -63,7 +63,9 @@ interface WriterOptions {
   write: Write;
 }
 
-/** Witnesses and sealed digests have the right form but not the right values, which would take minutes. So `verify` objects to them. */
+/**
+ * Writes the objects. Recorded hashes and sealed digests have dummy values, because real ones would take minutes. `verify` rejects them.
+ */
 class ObjectWriter {
   readonly #options: WriterOptions;
   readonly #member: { clusterId: string; memberId: string; etcdVersion: string };

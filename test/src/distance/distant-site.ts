@@ -10,7 +10,7 @@ import { PLACE } from './surviving-backups.ts';
 
 export type DistantSite = Awaited<ReturnType<typeof startDistantSite>>;
 
-/** Starts an imitation of S3 with an aged repository, and a link to it. `flags` lead a command through that link. */
+/** Starts a mock S3 server with an aged repository, and a simulated network link to it. `flags` make a command use that link. */
 export async function startDistantSite(age: Age) {
   await using owned = new AsyncDisposableStack();
   const [s3, dir] = [owned.use(await startS3Bucket()), owned.use(tempDir())];

@@ -26,8 +26,8 @@ export interface BackupSettings {
 }
 
 /**
- * Returns the fulls and deltas that are left of a cluster's life with the settings of `init`. The product's own rules merge and remove
- * objects that have only names.
+ * Returns the full snapshots and deltas that remain after a cluster has run with the settings of `init`. It applies the real merge and
+ * retention rules to objects that have only names and no content.
  */
 export function survivingBackups(cluster: SteadyCluster, settings: BackupSettings): TimelineInventory {
   const { fullsKept, isMerged, encryption } = settings;

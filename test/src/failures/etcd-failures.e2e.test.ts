@@ -228,7 +228,7 @@ describe('snapshot', skipFor(reason), () => {
       const second = await runCli(['snapshot', ...place, '--endpoints', plain.endpoint, '--log-level', 'error']);
       expectFailure(second, { code: 'STATE_DIR_LOCKED', exitCode: 12, remedy: /--state-dir/ });
     }
-    // The private NATS ends a moment after its daemon.
+    // The private NATS server exits shortly after its daemon.
     const { stateDir } = new Repository(bucket(), 'killed');
     await eventually(async () => (await readConnectionFile(stateDir)) === undefined);
     expectFailure(await runCli(['status', ...place]), { code: 'BUS_UNREACHABLE', exitCode: 10 });

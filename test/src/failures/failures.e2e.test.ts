@@ -38,7 +38,7 @@ const CLOSED_OUTPUTS: CliOptions = {
 };
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
 
-/** A failure of `restore` on a repository of one full and five deltas: its cause, and the expected message. */
+/** The cause and the expected message of a `restore` failure, on a repository with one full snapshot and five deltas. */
 interface Row extends ExpectedFailure {
   what: string;
   /** Changes the copy of the repository. */

@@ -55,7 +55,7 @@ describe('the status of a fleet', skipFor(missingServers()), () => {
     for (const name of names) await new Tasks(bus, name).done('full');
     await eventually(async () => (await askFleetPage(bus, PAGE)).clusters.every(({ capture }) => capture?.watching));
 
-    // A person at the terminal sees the mistake there.
+    // A user who runs the command interactively sees the mistake in the terminal.
     expect(await apply(['prod, retension: {}'])).toBe(2);
     expect((await askFleetPage(bus, PAGE)).lastApply).not.toHaveProperty('failure');
     expect(await apply(['prod, retension: {}'], '--unattended')).toBe(2);

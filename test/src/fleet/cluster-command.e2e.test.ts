@@ -58,7 +58,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   expect(again.exitCode).toBe(2);
   expect(again.stderr).toContain('The cluster second already exists');
 
-  // A new schedule takes effect without a restart: fulls are taken that were not due before.
+  // A new schedule takes effect without a restart, so full snapshots are taken that were not due before.
   const { revision } = (await cluster('show', '--cluster-name', 'second')).json;
   await cluster('edit', '--cluster-name', 'second', '--set', 'snapshots.schedule=@every 2s');
   const before = (await revisions('second')).length;

@@ -122,7 +122,7 @@ test.for([
   await eventually(async () => ((await stored())?.fulls.length ?? 0) > 0, WAIT).catch((error: unknown) => {
     throw new Error(`${violations().join('\n')}\n${logs().slice(-4_000)}`, { cause: error });
   });
-  // A scheduled full can come before the capture begins: a change in between would be in a full, and in no delta.
+  // Wait for capture to begin. A change before that could end up only in a scheduled full snapshot, and not in any delta.
   await eventually(() => /history-begun|capture-resumed/.test(logs()), WAIT);
   await etcd.etcdctl('put', 'key', 'second');
   await eventually(async () => (await stored())?.deltas.at(-1)?.last === 3, WAIT).catch((error: unknown) => {
@@ -146,9 +146,9 @@ test.for([
     const { clusters } = await callApi(operator, 'status', {}, { answer: statusAnswerSchema });
     return clusters[0]?.last ?? {};
   };
-  // A proof needs a full of a later revision than the first. The schedule may also store a second one of the same revision.
+  // Verification needs a second full snapshot at a later revision. Check the revision, because the schedule may store the same one twice.
   await eventually(async () => (await stored())!.fulls.at(-1)!.revision === 3, WAIT);
-  // A collection follows the full; waiting for one is enough.
+  // Garbage collection runs after the full snapshot. Waiting for one run is enough.
   if (!world.encrypted) await eventually(async () => (await last())['gc']?.ok === true, WAIT);
 
   const kinds = new Set<string>();

@@ -116,7 +116,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
     return revision;
   };
   await goesOn();
-  // A restore needs the first full, which may come after the first deltas when servers are slow.
+  // A restore needs the first full snapshot, which may be stored after the first deltas if the servers are slow.
   await until(async () => ((await readInventory(store, CLUSTER)).timelines[0]?.fulls.length ?? 0) > 0);
   await whenReplicasAreCurrent(operator);
   await whenReplicasAreCurrent(people);

@@ -5,7 +5,7 @@ import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-o
 import { expect, test } from 'vitest';
 import { Keys, runCli, runCliOk, startDaemon, type Daemon } from '../fixture/index.ts';
 
-/** Orders a task, and waits until it was refused. Returns its end, which comes with a later attempt. */
+/** Requests a task, and waits until an attempt is rejected. Returns a promise that resolves when a later attempt finishes the task. */
 async function refused({ tasks }: Daemon, kind: 'delta' | 'full'): Promise<{ ended: Promise<unknown> }> {
   const ended = tasks.order(kind, kind === 'full' ? { cause: 'schedule' } : {}).catch(() => undefined);
   await eventually(async () => {
@@ -33,7 +33,7 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
 
   {
     await using daemon = await startDaemon(flags, { stateDir });
-    // Without a recorded position, the uploader would take a full that comes first as the start of its deltas.
+    // Store a delta first. Without a recorded position, the uploader would start its deltas at the first full snapshot that is taken.
     await daemon.tasks.store(await keys.put('before', 'stored'));
     unmount();
     // The cluster is idle, so no task meets the empty folder.

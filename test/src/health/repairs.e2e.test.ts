@@ -72,7 +72,7 @@ test(
       'everything',
     );
 
-    // Without the daemon's report, only the rows tell this etcd from one with the same id and revision.
+    // Without the daemon's report, only the rows distinguish this etcd from another with the same id and revision.
     const history = async (): Promise<unknown> => {
       const elsewhere = ['--state-dir', scratch.file('other'), '--endpoints', etcd.endpoint, '-o', 'json'];
       const { stdout } = await runCli(['check', ...repository, ...elsewhere]);
@@ -84,7 +84,7 @@ test(
     await store.put(`${full.key}.json`, encodeManifest({ ...full.manifest, lastRevisionDigest }));
     expect(await history()).toBe('no');
 
-    // Here the new full comes before any reading, so no restorer sees the empty bucket.
+    // In this case, the new full snapshot is stored before the bucket is read, so the restorer service never sees the bucket empty.
     await daemon.stop();
     await store.delete([...s3.bucket.keys()]);
     await runCliOk(['snapshot', '--once', ...repository, ...flags]);

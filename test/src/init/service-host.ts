@@ -19,8 +19,8 @@ export function missingServiceHost(): string | undefined {
 }
 
 /**
- * Starts a host with its own /etc, /opt and /var/lib, on which a fake `systemctl` runs the service. As under systemd, the service gets
- * only the variables of the manager and of snapshot.env. It also runs the shell commands of the file `sandbox` first.
+ * Starts a host with its own /etc, /opt and /var/lib, on which a fake `systemctl` runs the service. As under systemd, the service gets only
+ * the environment variables of the service manager and of snapshot.env. The shell commands in the file `sandbox` run before the service.
  */
 export async function startServiceHost(root: string) {
   for (const folder of ['etc', 'lib/etcd-ops', 'opt']) mkdirSync(join(root, folder), { recursive: true });

@@ -11,7 +11,7 @@ import { missingServiceHost, startServiceHost } from './service-host.ts';
 const PASSWORD = 'password-of-the-proxy';
 const UNKNOWN_KEY = { kind: 'refuse', status: 403, code: 'InvalidAccessKeyId' } as const;
 
-/** Starts a host whose stores and webhook are behind a company proxy, which only the variables of `shell` name. */
+/** Starts a host whose stores and webhook are behind a corporate proxy. The proxy is set only in the environment variables of `shell`. */
 async function startSite(owned: AsyncDisposableStack) {
   const scratch = owned.use(tempDir());
   const etcd = owned.use(await startEtcd());

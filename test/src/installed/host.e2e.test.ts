@@ -44,7 +44,7 @@ const OF_TESTS = [
 /** These settings say where things are, as the flags of each test do. */
 const ADDRESS = /^(?:bucket|cluster-name|endpoints|store-endpoint|store-credentials-file)$/;
 
-/** Each test needs those before it. The real schedules run, so none may count fulls or deltas. */
+/** Each test depends on the earlier tests. The real schedules are active, so no test may count full snapshots or deltas. */
 describe(
   'a host with only the settings of init, on one disk with its etcd',
   skipFor(missingServers() ?? missingPrivateDisk()),

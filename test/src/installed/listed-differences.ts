@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 const HEADING = '## Differences from an installation\n';
 
-/** Returns those variables or settings that no row of the table of differences in test/README.md names. */
+/** Returns the environment variables or settings that are missing from the table of differences in test/README.md. */
 export function unlisted(names: Iterable<string>): string[] {
   const page = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
   const section = page.split(/^(?=## )/m).find((text) => text.startsWith(HEADING)) ?? '';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { eventually, spawnGuarded, tempDir } from '@etcd-ops/test-kit';
 
 const MOUNT = ['-Urm', 'sh', '-c', 'mount -t tmpfs -o "size=$0" none "$1" && echo mounted && shift && exec "$@"'];
-/** A second user namespace takes away the rights that the mount needed. */
+/** A second user namespace drops the privileges that were needed for the mount. */
 const AS_USER = ['unshare', '--map-user=1000', '--map-group=1000'];
 
 export interface PrivateDisk extends AsyncDisposable {

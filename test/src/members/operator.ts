@@ -12,7 +12,7 @@ export function commandIn({ stdout, stderr }: CliResult, words: string): string 
   return found;
 }
 
-/** A person who asks `status`, pastes what it prints, and starts etcd with the printed settings. */
+/** Simulates an operator who runs `status`, pastes the commands that it prints, and starts etcd with the printed settings. */
 export class Operator implements AsyncDisposable {
   readonly #production: Production;
   readonly #started = new Map<string, { kill: () => Promise<void> }>();
@@ -36,7 +36,7 @@ export class Operator implements AsyncDisposable {
     return result;
   }
 
-  /** Starts a member with the variables in an output, and without its old data. */
+  /** Starts a member without its old data, using the environment variables that are printed in `output`. */
   async join(output: string): Promise<void> {
     const env = variablesIn(output);
     await this.stop(env['ETCD_NAME']!);

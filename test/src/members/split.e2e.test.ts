@@ -22,7 +22,7 @@ test('a daemon that restarts during a split stays with its side, and status name
   const { etcd, repository, daemon } = cluster;
   const [forced, ...others] = etcd.members;
   await Promise.all(others.map((member) => member.kill()));
-  // The others would be told that they were removed if they reached its peer port.
+  // Change the peer port. If the other members connected to this one, it would reply that they had been removed.
   await forced!.restart(['--force-new-cluster', '--listen-peer-urls=http://127.0.0.1:0']);
   await new Keys(forced!).put('forced', 'v');
   await cluster.store();

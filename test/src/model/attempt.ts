@@ -16,7 +16,7 @@ export async function attempt(
   throw outcome;
 }
 
-/** Chooses among what exists at that moment, and wraps around. */
+/** Returns the item at `index`, wrapping around, so that any index selects one of the items that currently exist. */
 export function pick<Item>(items: readonly Item[], index: number): Item | undefined {
   return items.at(index % items.length);
 }

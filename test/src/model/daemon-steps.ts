@@ -26,7 +26,7 @@ export const DAEMON_STEPS = {
     main.hostFiles.set(host, { text, fullMs: full.createdAtMs });
   },
 
-  /** One store is away, while the daemon goes on as far as it can. */
+  /** Makes one store unreachable, while the daemon continues whatever work it can. */
   async outage(world: World, at: SiteName, days: number) {
     for (let day = 0; day < days; day++) {
       world.wait(DAY_MS);
@@ -59,7 +59,8 @@ async function replicate(world: World): Promise<void> {
   for (const point of main.fulfilled) if (!main.isSpoiled(point)) copy.promised.add(point);
   for (const [id, point] of main.pins) copy.pins.set(id, point);
   for (const id of world.released) copy.pins.delete(id);
-  // A removal in the copy alone replaces fulls there. Files that are added to those count again with the next full.
+  // A cutoff in the copy alone replaces full snapshots there. Host files are therefore expected in the copy only from the next full
+  // snapshot on.
   for (const [host, files] of main.hostFiles) if (files.fullMs > copy.cutAtMs) copy.hostFiles.set(host, files);
   await collect(world, 'copy');
 }

@@ -26,18 +26,18 @@ export class Site {
   restorable = new Set<Point>();
   /** The points that a deletion has cost. */
   lost = new Set<Point>();
-  /** The points that a finished collection has seen up to its newest full, so that their loss cannot go unnoticed. */
+  /** The points, up to the newest full snapshot, that a completed garbage collection has recorded. Their loss must be detected. */
   recorded = new Set<Point>();
   readonly pins = new Map<string, Point>();
-  /** The newest files of each host, and when the full beside them was made. */
+  /** The newest files of each host, and the time of the full snapshot that they are stored with. */
   readonly hostFiles = new Map<string, { text: string; fullMs: number }>();
-  /** When all before a moment was last removed. */
+  /** When the backups before a cutoff were last erased. */
   cutAtMs = 0;
   /** The timelines with a fault that no listing shows, and the first revision that it touches. */
   readonly spoiledFrom = new Map<number, number>();
   /** A fault or an unfinished operation justifies a complaint. */
   mayComplain = false;
-  /** The fulls that somebody else deleted. The rules still count them. */
+  /** The full snapshots that were deleted outside etcd-ops. The retention rules still count them. */
   readonly lostFulls: Point[] = [];
 
   /** The promised points that were restored at the last check. */

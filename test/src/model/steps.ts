@@ -17,7 +17,7 @@ type Collecting = Interruptible & { at?: SiteName; graceMs?: number; isFull?: bo
 
 const cluster = CLUSTER;
 
-/** The operations and the faults. An `index` chooses among what exists at that moment, and wraps around. */
+/** The operations and the faults. An `index` selects one of the items that exist when the step runs, wrapping around. */
 const STEPS = {
   ...DAEMON_STEPS,
   ...FAULT_STEPS,
@@ -74,7 +74,7 @@ const STEPS = {
       site.mayComplain = false;
     }
     if (isFull) {
-      // A full store cannot note that its history was thinned on purpose.
+      // A store without free space cannot record that backups were deleted on purpose, so it may report them as lost.
       site.mayComplain = true;
       site.recorded.clear();
     } else if (isDone) {

@@ -23,7 +23,7 @@ export class World implements Disposable {
   recipients: core.Recipients | undefined;
   /** As after `init --rotate-key`, the current key also opens what the earlier ones did. */
   identities: core.Identities | undefined;
-  /** A second history whose rival is destroyed cannot be recognised, so a world has only one of these faults. */
+  /** A world has only one of these faults, because a diverged history cannot be detected if damage has destroyed the other history. */
   fault: 'clone' | 'damage' | undefined;
   readonly #keyFiles: string[] = [];
 
@@ -63,7 +63,7 @@ export class World implements Disposable {
     await this.sites.main.store.put(core.timelineRecordKey(CLUSTER, timeline), record);
   }
 
-  /** With `fullAfter`, a full is taken after that many further revisions, so that the delta reaches across it. */
+  /** Captures revisions into a delta. With `fullAfter`, takes a full snapshot after that many revisions, so that the delta spans it. */
   async capture(revisions: number, fullAfter = 0): Promise<void> {
     const { store, promised, lost } = this.sites.main;
     const { timeline, head } = this.writer;

@@ -68,7 +68,7 @@ export class Writer {
     await core.putDelta(store, key, encoder.finish(), { recipients });
   }
 
-  /** The cluster is compacted up to the revision before its head, so that a full cannot stand in for lost deltas. */
+  /** Stores a full snapshot that is compacted up to the second-newest revision, so that it cannot make up for lost deltas. */
   async storeFull(store: core.ObjectStore, path: string, recipients?: core.Recipients): Promise<void> {
     const { timeline, head: revision } = this;
     const rows = [...this.liveRows(revision - 1), ...this.rows.filter(({ main }) => main === revision)];

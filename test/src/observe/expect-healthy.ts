@@ -18,7 +18,7 @@ export interface HealthViews {
   targets: readonly MetricsTarget[];
   /** Runs etcd-ops with these words, and with the flags that lead to the cluster. */
   run: (words: string[]) => Promise<CliResult>;
-  /** The ids of problems and the names of alerts that are right in this test, such as `nothing-proven` for daemons without a key. */
+  /** The problem ids and alert names that are expected in this test, such as `nothing-proven` for daemons without a key. */
   justified?: readonly string[];
 }
 

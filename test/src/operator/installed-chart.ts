@@ -27,7 +27,7 @@ export interface ChartOptions {
   /** False: all periods are those of the chart. */
   isQuick?: boolean;
   preset?: 'recommended';
-  /** Further variables of all containers. */
+  /** Additional environment variables for all containers. */
   settings?: Record<string, string>;
 }
 

@@ -14,7 +14,7 @@ const RENEWALS = { ETCD_OPS_WRITER_RENEW_MS: String(RENEW_MS) };
 /** This covers the life of a writer record and the longest pause between two sessions. */
 const TAKEOVER_MS = 10 * RENEW_MS;
 
-/** The tests follow one EtcdBackup, so each needs those before it. They give each order as it is printed. */
+/** The tests share one EtcdBackup, so each depends on the earlier tests. They run each confirmation exactly as it is printed. */
 describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
   let started: AsyncDisposableStack;
   let chart: InstalledChart;

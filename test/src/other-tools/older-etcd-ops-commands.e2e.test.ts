@@ -36,7 +36,7 @@ describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(r
     }
   });
 
-  /** Runs a command as typed for the Go etcd-ops. Its default etcd is replaced by that of the test through variables. */
+  /** Runs a command line that was written for the Go etcd-ops. Environment variables point it to the test's etcd instead of the default. */
   function type(line: string, options: CliOptions = {}): Promise<CliResult> {
     const env = { ETCD_OPS_ENDPOINTS: etcd.endpoint, ...options.env };
     return runCli(line.trim().split(/\s+/).slice(1), { cwd: scratch.path, ...options, env });

@@ -284,7 +284,7 @@ function largestRevision(path: string): number {
   return Math.max(...counts.values());
 }
 
-/** Stores the same snapshot as a full of another cluster. */
+/** Stores the same snapshot as a full snapshot of another cluster. */
 async function storeAs(store: LocalStore, snapshot: string, cluster: string): Promise<void> {
   const temporary = new LocalStore(`${snapshot}.as-${cluster}`);
   await putFull(temporary, snapshot, { etcdVersion: '3.5.16' });

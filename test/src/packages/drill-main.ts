@@ -16,7 +16,7 @@ interface Format {
   remove: string;
 }
 
-/** That of Red Hat. Like SUSE's, it lacks /usr/local/bin. */
+/** The `secure_path` of sudo on Red Hat. As on SUSE, it does not include /usr/local/bin. */
 const SECURE_PATH = '/sbin:/bin:/usr/sbin:/usr/bin';
 const UNIT = 'etcd-ops-snapshot';
 const BACKUP_MS_MAX = 300_000;

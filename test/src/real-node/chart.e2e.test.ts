@@ -32,8 +32,8 @@ const JOBS = {
 };
 
 /**
- * `shop` has the etcd of the examples, a quota, a LimitRange and a closed network. `billing` has TLS and a password. `rival` has no etcd.
- * Each test needs those before it.
+ * There are three tenants. `shop` has the etcd from the examples, a quota, a LimitRange and a closed network. `billing` has TLS and a
+ * password. `rival` has no etcd. Each test depends on the earlier tests.
  */
 describe('the chart, installed by the manual on a real node', OPTIONS, () => {
   let node: RealNode;

@@ -18,7 +18,7 @@ export function enforcePolicies(host: NodeHost, get: <Answer>(path: string) => P
   const follow = async (): Promise<void> => {
     let applied = '';
     while (!ending.signal.aborted) {
-      // The last rules stay in force while the API server is away.
+      // The last rules stay in force while the API server is unreachable.
       const rules = await read().then(policyRules, () => undefined);
       if (rules !== undefined && rules !== applied) {
         await host.shell('iptables-restore --wait', { input: rules });

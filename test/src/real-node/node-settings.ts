@@ -6,7 +6,7 @@ export const POD_NETWORK = '10.244.0.0/24';
 export const POD_BRIDGE = 'cni0';
 /** The default folder is below /usr, which the node shares with the machine. */
 const VOLUME_PLUGINS = '/var/lib/volume-plugins';
-/** With kubeadm's own requests, a node of two processors has no room for the chart and an etcd. */
+/** Reduced CPU requests. With kubeadm's defaults, the chart and an etcd would not fit on a node with two CPUs. */
 const CPU_REQUESTS = {
   etcd: '50m',
   'kube-apiserver': '100m',

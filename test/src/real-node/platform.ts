@@ -24,7 +24,7 @@ export class Platform {
     });
   }
 
-  /** The quota refuses each container that lacks one of these three amounts. */
+  /** Creates the namespace with a quota that rejects any container that does not specify all three resource amounts. */
   async createOwnNamespace(): Promise<void> {
     await this.node.shell(`${commandOf('helm', 'kubectl create namespace')}
       kubectl label namespace etcd-ops pod-security.kubernetes.io/enforce=restricted
@@ -56,7 +56,7 @@ export class Platform {
     );
   }
 
-  /** Applies objects with the rights of the tenant. */
+  /** Applies objects with the tenant's permissions. */
   async apply(namespace: string, ...items: object[]): Promise<void> {
     const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
     await this.node.shell(`kubectl --as=${namespace}-team -n ${namespace} apply -f -`, { input });

@@ -262,7 +262,7 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
     await shop.store('/who', 'production');
     expect(await failedFulls()).toBe(1);
 
-    // An undelete unpacks its database twice, so this has room for one tenant at a time.
+    // An undelete unpacks its database twice, so this size is enough for only one tenant at a time.
     await resize(`${DATABASE_MB * 3}M`);
     await inBoth(async (tenant) => void (await tenant.run({ undelete: { prefix } })));
     expect(await shop.contentOf(prefix)).toEqual(before);

@@ -9,7 +9,7 @@ export interface TenantEtcd {
   /** With `ca.crt`, `tls.crt` and `tls.key`, for the members and for etcdctl in their pods. Without it, there is no TLS. */
   tlsSecret?: string;
   podManagementPolicy?: 'Parallel' | 'OrderedReady';
-  /** Further variables of the container. */
+  /** Additional environment variables for the container. */
   variables?: Record<string, string>;
   memory?: string;
   storage?: string;
@@ -96,7 +96,7 @@ export function tenantEtcd(etcd: TenantEtcd): object[] {
   ];
 }
 
-/** Each container gets a limit of one processor, and none may have more. The quota has room for so many pods. */
+/** Returns a tenant's limits. One CPU is both the default and the maximum limit of a container, and the quota allows `pods` pods. */
 export function tenantLimits(namespace: string, pods: number): object[] {
   const metadata = { name: 'tenant', namespace };
   return [

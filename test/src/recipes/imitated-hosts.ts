@@ -19,7 +19,7 @@ exec etcdutl snapshot restore "$file" --data-dir $db/etcd --name s1 --initial-cl
   // Returns when its ports are free for the next etcd. Nothing reaps orphans here, so it stays as a zombie. Arguments: signal, process.
   'end-process': `kill -s "$1" "$2" || exit
 while grep -qs '^State:.[^ZX]' /proc/"$2"/task/*/status; do sleep 0.05; done`,
-  // A server without data would join the first one; that is not imitated.
+  // A real server without data would join the first server. This fake does not simulate that.
   systemctl: `db=/var/lib/rancher/\${2%-server}/server/db
 case $1 in
 stop) [ ! -f $db/pid ] || end-process TERM "$(cat $db/pid)" ;;

@@ -96,7 +96,7 @@ class Daemon {
     this.#child.stdout!.resume();
   }
 
-  /** Waits until it has stored a full, or continues from an existing one. */
+  /** Waits until the daemon has stored a full snapshot, or has resumed from an existing one. */
   async atWork(): Promise<void> {
     const isAtWork = (): boolean => /full-stored|capture-resumed/.test(this.#log) && this.#log.includes('Backing up');
     await eventually(() => isAtWork() || this.#child.exitCode !== null, { timeoutMs: 120_000 });

@@ -108,7 +108,7 @@ const ENDPOINT = `--endpoints ${FIRST} ${TLS}`;
 /** By default, etcdctl gives up after 5 s, which a busy machine may take. */
 const PUT = `etcdctl put --command-timeout=60s --dial-timeout=60s ${ENDPOINT}`;
 const members = new Map<Host, ChildProcess>();
-/** Of the etcd that was started last: it tells why one does not start. */
+/** The log of the most recently started etcd, which explains a failure to start. */
 let lastLog = '';
 
 function start(host: Host, flags: string): void {
@@ -300,7 +300,7 @@ async function repackForK0s(): Promise<void> {
   await works(first, 'etcdutl snapshot status k0s/etcd-snapshot.db');
 }
 
-/** Distributions whose machines are not imitated: only what they do with the snapshot file and etcd. */
+/** Tests the distributions whose hosts are not simulated. Only their handling of the snapshot file and of etcd is reproduced. */
 async function rehearseDistributions(revision: number): Promise<void> {
   const served = async (): Promise<number> => await serves('http://127.0.0.1:2399');
   await next('etcd-ops restore');

@@ -88,7 +88,7 @@ stop $prod && rm -r /var/lib/m1
 start_prod --initial-cluster-token another
 start_daemon
 await 'grep -q full-stored daemon.log'
-# The pin may follow the full, with the first delta of its timeline.
+# The pin may appear later than the full snapshot, together with the first delta of the timeline.
 await 'etcd-ops list | grep "before timeline 3"'
 show restore 8 'etcd-ops check --no-etcd --no-probe --bucket /var/backups/etcd --cluster-name prod'
 stop $daemon

@@ -107,7 +107,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const member = etcd.members.find((one) => one.name === name)!;
     await member.stop();
     await rename(member.dataDir, `${member.dataDir}.lost`).catch(() => undefined);
-    // Not ready before it votes, and never while the alarm CORRUPT is raised.
+    // The member must not be ready before it is a voting member, or while the alarm CORRUPT is raised.
     await member.spawn(['--initial-cluster-state=existing']);
   };
 
@@ -139,7 +139,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   });
 
   test('a member with other data than the majority is replaced, although the command is killed after each step', async () => {
-    // The first follower is the one that serves fulls.
+    // Full snapshots are taken from the first follower.
     const damaged = etcd.members[0]!;
     const { name, peerUrl } = damaged;
     await damaged.stop();

@@ -10,7 +10,7 @@ const START_MS = Date.parse('2026-11-01T00:00:00Z');
 const HOUR_MS = 3_600_000;
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** Stores a full every six hours for five days, and a delta between them: retention uses only names and manifests. */
+/** Stores a full snapshot every six hours for five days, with deltas between them. Retention reads only their names and manifests. */
 async function fill(store: LocalStore): Promise<void> {
   for (let index = 0; index < 20; index++) {
     const createdAtMs = START_MS + index * 6 * HOUR_MS;

@@ -105,7 +105,7 @@ async function repair(cluster: BackedUpEtcd, how: Repair): Promise<void> {
   await rm(etcd.dataDir, { recursive: true });
   await how(cluster);
   if (how !== recoverQuorum) await etcd.restart();
-  // Mostly before the capture has resumed, so that only the next full has it.
+  // This write usually happens before capture has resumed, so that only the next full snapshot contains it.
   await keys.put(`/svc/after-${fulls}`, 'v');
   await eventually(async () => (await repository.fulls()).length > fulls);
   await daemon.tasks.done('full');
@@ -138,7 +138,7 @@ test(
     }
     await expectPast(await asOfEarlierVersion(repository, scratch.file('earlier')), deleted, 'of an earlier version');
 
-    // A restore to the moment before a mistake drops the mistake from the history, and says where it is.
+    // A restore to a point in time before a mistake removes the mistake from the history, and reports where it can still be found.
     const beforeMistake = await keys.revision();
     await keys.deletePrefix('/svc/');
     await cluster.store();

@@ -32,7 +32,7 @@ const WAYS: Record<string, (directory: string) => { args: string[]; env: Record<
   infra2: (directory) => ({ args: asJoined(commandOf(join(directory, 'etcd-pod.yaml'))), env: {} }),
 };
 
-/** Imitates a kubeadm manifest from when the member joined another cluster: of repeated flags, the last one counts. */
+/** Simulates a kubeadm manifest that was written when the member joined another cluster. If a flag is repeated, the last value applies. */
 function asJoined(args: readonly string[]): string[] {
   const own = args.find((arg) => arg.startsWith('--initial-advertise-peer-urls='))!.split('=')[1]!;
   const others = 'gone=http://127.0.0.1:1';
@@ -162,7 +162,7 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
   expect(JSON.parse(said.stdout)).toMatchObject({ revision: 2, full: { cut: true } });
 });
 
-/** Stores a full, and after it a delta of transactions and leases. */
+/** Stores a full snapshot, followed by a delta with transactions and leases. */
 async function record({ etcd, order, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
   const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
   await hardLoad({ ...load, seed: 31, operations: 60 });

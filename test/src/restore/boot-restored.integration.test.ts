@@ -122,7 +122,7 @@ async function recordedSource(version: string): Promise<{ store: LocalStore; bef
   return { store: new LocalStore(bucket), before };
 }
 
-/** Creates a source with two snapshots: the first is stored as a full, the rows up to the second as overlapping deltas. */
+/** Creates a source with two snapshots. The first is stored as a full snapshot, and the rows up to the second as overlapping deltas. */
 async function recordSource(version: string, directory: string): Promise<{ bucket: string; before: EtcdFacts }> {
   const store = new LocalStore(join(directory, 'bucket'));
   await using etcd = await startEtcd({ version });
@@ -193,7 +193,7 @@ async function verifyAtStop(
   );
   try {
     await eventually(() => new Keys(etcd).put('verified', 'yes'));
-    // etcd serves before it handles signals, and tells systemd after that.
+    // etcd serves requests before it handles signals. Wait until it notifies systemd, which happens after both.
     await eventually(() => verified.log().includes('notifying init daemon'));
     verified.signal('SIGTERM');
     const { code } = await verified.exited;

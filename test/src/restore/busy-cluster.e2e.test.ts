@@ -6,7 +6,7 @@ import { BusyLoad, storedRevision, untilSampled, untilStored } from './busy-load
 import { judgeRestored } from './judge-restored.ts';
 
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
-/** Restores of each cluster; raise it for a longer drill. */
+/** The number of restores of each cluster. Increase it for a longer drill. */
 const RESTORES = Number(process.env['ETCD_OPS_TEST_RESTORES'] ?? 2);
 const WRITES = 220;
 const VALUE_BYTES = 200_000;

@@ -107,7 +107,7 @@ export class BusyLoad implements Disposable {
   }
 }
 
-/** The newest revision that a local repository can restore; 0 without a full. */
+/** Returns the newest revision that a local repository can restore, or 0 if it has no full snapshot. */
 export async function storedRevision(bucket: string, cluster: string): Promise<number> {
   try {
     const inventory = await readInventory(new LocalStore(bucket), cluster);

@@ -18,7 +18,7 @@ export type Asked = { time?: string; snapshot?: string };
 
 export interface EntryPoint {
   name: string;
-  /** The ways of naming a moment that it does not have. */
+  /** The ways of selecting a point in time that this entry point does not support. */
   lacks?: (keyof Asked | 'latest')[];
   /** Finds the chosen revision in the output. By default, it is the first field of that name. */
   revision?: RegExp;

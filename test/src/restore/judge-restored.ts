@@ -51,7 +51,10 @@ export async function judgeRestored(lost: LostCluster, at: Checkpoint): Promise<
   return { databaseBytes, compactRevision, warnings };
 }
 
-/** The lost cluster cannot be compacted any more. All of its history, proven by its own hash, gives the hash at a later compaction. */
+/**
+ * Returns the hash that the lost cluster would have after a later compaction. That cluster cannot be compacted any more, so this uses a
+ * restore of its whole history, verified against the cluster's own hash.
+ */
 async function hashCompactedFurther(lost: LostCluster, at: Checkpoint, compactRevision: number): Promise<number> {
   await using scratch = tempDir();
   const dataDir = scratch.file('all');

@@ -85,8 +85,8 @@ test.for(etcdReleases('3.4', '3.5', '3.6', '3.7'))(
 );
 
 /**
- * Files beside the database that are byte for byte equal. 3.6 numbers the members in its raft snapshot in the random order of a map, and
- * 3.7 omits zeros in its log. Both read what 3.5 writes, which boot-restored proves.
+ * Returns the files, other than the database, that must be identical byte for byte. etcd 3.6 writes the members of its raft snapshot in
+ * random map order, and 3.7 omits zeros in its log. Both can read the format of 3.5, as the boot-restored test checks.
  */
 function sameFiles(release: string, memberCount: number): string[] {
   const wal = join('member/wal', FIRST_WAL_NAME);

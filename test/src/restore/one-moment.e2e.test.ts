@@ -23,7 +23,7 @@ const WARNINGS: Partial<Record<WarningId, RegExp>> = {
 const IN_EVERY_RUN = ['waiting changes', 'a skewed clock'];
 const RESTORES = ['restore', 'ensure', 'etcdops.plan', 'etcdops.restore'];
 
-/** Starts an etcd, and a daemon that stores changes only on request. The first full is pinned as `beginning`. */
+/** Starts an etcd, and a daemon that uploads changes only on request. The first full snapshot is pinned as `beginning`. */
 async function startStage(owned: AsyncDisposableStack, clockOffsetMs: number) {
   const scratch = owned.use(tempDir());
   const repository = new Repository(scratch.file('backups'));
@@ -83,7 +83,7 @@ async function startStage(owned: AsyncDisposableStack, clockOffsetMs: number) {
 }
 
 type Stage = Awaited<ReturnType<typeof startStage>>;
-/** Without a revision, the moment must be refused. */
+/** A requested point in time, and the revision that it must resolve to. Without a revision, the request must be rejected. */
 type Question = Asked & { revision?: number };
 
 interface Situation {
@@ -93,7 +93,7 @@ interface Situation {
   warnings?: WarningId[];
   isPast?: true;
   clockOffsetMs?: number;
-  /** These entry points refuse the moment, because they cannot be undone. */
+  /** The entry points that reject this point in time, because their actions cannot be undone. */
   refusedBy?: string[];
 }
 
@@ -223,7 +223,7 @@ describe('every entry point gives the same revision and the same warnings', skip
       if (lacks.some((kind) => kind === (Object.keys(asked)[0] ?? 'latest'))) continue;
       const output = await ask(stage.site, asked);
       if (revision === undefined && name === 'gc') {
-        // A removal needs no state of its time, and keeps all from the next full on.
+        // `gc` does not need the state at the given time to be restorable. It keeps everything from the next full snapshot on.
         expect.soft(Number(pattern.exec(output)?.[1]), output).toBe(await new Keys(stage.site.etcd).revision());
         continue;
       }

@@ -20,7 +20,7 @@ export const CLUSTER = 'prod';
 const TIMELINE = 1;
 const CLUSTER_ID = 0xabcdef0123456789n;
 
-/** Stores an etcd snapshot as a full with its manifest; returns S. */
+/** Stores an etcd snapshot as a full snapshot with its manifest. Returns the snapshot's revision. */
 export async function putFull(
   store: LocalStore,
   snapshot: string,

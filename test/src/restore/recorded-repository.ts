@@ -44,7 +44,7 @@ export async function storeChain(
   return { store, after, deltaKeys };
 }
 
-/** Imitates a remote store: it has no local files, and may fail. */
+/** Simulates a remote store, which has no local files and may fail. */
 export function remoteStore(store: LocalStore, faults: StoreFault[] = []): FaultyStore {
   const remote = faultyStore(store, faults);
   delete remote.localPath;

@@ -13,7 +13,7 @@ export function undoArguments({ undo }: RollbackResult): string[] {
 
 /**
  * Runs a rollback, and kills it when a key below the prefix is written or deleted.
- * @param counts Tells the rollback's keys from those that others write.
+ * @param counts Distinguishes the keys that the rollback writes from the keys that other clients write.
  */
 export async function killedAtFirstWrite(
   args: readonly string[],

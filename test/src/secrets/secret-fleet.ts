@@ -219,7 +219,10 @@ export class SecretFleet implements AsyncDisposable {
     return (JSON.parse(answer) as { header: { revision: number } }).header.revision;
   }
 
-  /** Returns the revision up to which backups are stored. A full counts only with its manifest, and deltas only with a full. */
+  /**
+   * Returns the revision up to which backups are stored. A full snapshot counts only with its manifest, and deltas only with a full
+   * snapshot.
+   */
   storedTo(): number {
     const keys = this.store.bucket(BUCKET).keys();
     const revisionsOf = (pattern: RegExp): number[] => keys.flatMap((key) => pattern.exec(key)?.[1] ?? []).map(Number);

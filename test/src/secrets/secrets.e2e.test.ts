@@ -40,7 +40,8 @@ test.for(['password', 'nkey'] as const)(
       await isStored('with a new key of the store');
 
       const installPasswords = await fleet.rotateEtcdPasswords();
-      // Reported by the next query to etcd: for changes of its users every 30 s, for a full every 10 s.
+      // The next request to etcd reports the error. Changes to its users are checked every 30 s, and a full snapshot is attempted every 10
+      // s.
       await isTold('etcd rejected the user name');
       installPasswords();
       await isStored('with new passwords of etcd');

@@ -69,7 +69,7 @@ describe('identities, with the libraries as they are bundled', () => {
     return [200, { access_token: ISSUED, token_type: 'Bearer', expires_in: 3600 }];
   }
 
-  /** Lists an empty repository, with no other variables than these. */
+  /** Lists an empty repository, with only these environment variables set. */
   async function list(args: string[], variables: Record<string, string>): Promise<string> {
     const proxy = `http://127.0.0.1:${(deadEnd.address() as AddressInfo).port}`;
     const env = {

@@ -45,7 +45,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
         const { stdout } = await runCli(['list', ...direct, '-o', 'json']);
         return (JSON.parse(stdout || '{}') as { restorable?: { to: number }[] }).restorable?.at(-1)?.to ?? 0;
       };
-      // The full is larger than one part.
+      // Make the full snapshot larger than one part of a multipart upload.
       for (let index = 0; index < 6; index++) {
         await keys.put(`large-${index}`, randomBytes(1_000_000));
       }

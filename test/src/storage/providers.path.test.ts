@@ -6,7 +6,7 @@ import { bootRestored, Keys, knownHistory, runCliOk } from '../fixture/index.ts'
 const BUCKET = 'backups';
 const [ID, SECRET] = ['AKIDOFTHETESTS', 'the-secret-of-these-tests'];
 
-/** The slow tier runs a daemon on each provider, with real S3 servers and the emulators of Azure and Google; these imitations need no download. */
+/** These mock servers need no download. Other slow tests run a daemon against real S3 servers and the Azure and Google emulators. */
 const PROVIDERS = [
   {
     scheme: 's3',

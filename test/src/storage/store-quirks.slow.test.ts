@@ -11,7 +11,7 @@ import { startS3Bucket } from '../fixture/s3-bucket.ts';
 
 type Quirk = (body: string, asked: IncomingMessage) => string;
 
-/** Opens the imitation of S3 through a proxy that rewrites the bodies of its answers. */
+/** Opens the mock S3 server through a proxy that rewrites its response bodies. */
 async function openWith(quirk: Quirk, owned: AsyncDisposableStack) {
   const s3 = owned.use(await startS3Bucket());
   const proxy = createServer((asked, reply) => {

@@ -37,7 +37,7 @@ function isAllowed({ operation, query }: { operation: string; query: ReadonlyMap
   return effects.includes('Allow') && !effects.includes('Deny');
 }
 
-/** Follows docs/operations/locked-buckets.md. The imitation refuses every request that the policy does not allow. */
+/** Follows docs/operations/locked-buckets.md. The mock server rejects every request that the policy does not allow. */
 describe('a versioned bucket in the imitation of OSS', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let server: OssServer;
@@ -79,7 +79,7 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
     await succeeds('snapshot', '--once', '--endpoints', etcd.endpoint, '--state-dir', 'state');
     expect(await succeeds('protect', '--until', '40d', '--yes')).toMatch(/^Locks extended for revision 2/);
 
-    // OSS tells whole seconds, so a backup of the same second as its deletion has no moment of its own.
+    // OSS reports times in whole seconds, so no point in time can select a backup that is deleted in the second of its upload.
     const storedMs = Date.now();
     await eventually(() => Date.now() > storedMs + 1000);
     const bucket = server.bucket(BUCKET);

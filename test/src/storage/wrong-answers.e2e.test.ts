@@ -65,7 +65,7 @@ test('backups and collections go on after a store has answered nonsense to each 
     for (const operation of OPERATIONS.slice(0, -1)) await confuse(operation);
     await stop(daemon);
   }
-  // Without further fulls: each holds every revision, and would hide a lost delta.
+  // Take no further full snapshots. Each would contain every revision, and would hide a lost delta.
   await using daemon = backUp('@yearly');
   const before = count('PutObject');
   await writeUntil(() => count('PutObject') > before);

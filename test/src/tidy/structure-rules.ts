@@ -114,7 +114,7 @@ function declared(manifestText: string): { name: string; development: boolean }[
   );
 }
 
-/** The image and the npm package are built without `devDependencies`, and their bundle would lack what only those bring. */
+/** Product code must not import `devDependencies`, because the image and the npm package are bundled without them. */
 export const productDeclaresItsImports: Rule = (files) => {
   const manifests = new Map(
     files.filter(({ path }) => path.endsWith('/package.json')).map((one) => [one.path, one.text]),

@@ -33,7 +33,9 @@ export const noTestIsRetried: Rule = (files) => [
   ),
 ];
 
-/** The summary of a run says why each test was skipped, and a test that only looks for a server proves nothing when it passes. */
+/**
+ * Tests must be skipped with a reason, which the run's summary prints. A test that passes just because a server is missing tests nothing.
+ */
 export const skipsSayWhy: Rule = (files) => [
   ...find(files, isTestFile, /^[ \t]*(?:it|test|describe|suite)\.(?:skipIf|runIf|skip)\b|\bcontext\.skip\(\)/gm).map(
     ({ file, found }) =>

@@ -64,7 +64,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await once(server.listen(0, '127.0.0.1'), 'listening');
     opened.defer(() => server.close().closeAllConnections());
     hook = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    // These exist before the first delta, so only the cluster can tell that some have a lease.
+    // These keys exist before the first delta, so only the live cluster shows that some of them have a lease.
     const lease = await keys.grantLease(3_600);
     await write(CONFIG, VALUE);
     await write(

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 export interface HoldingProxy extends Disposable {
   readonly url: string;
   isHolding(): boolean;
-  /** Passes on what it held, and everything after it. */
+  /** Forwards the data that was held back, and all later data. */
   release(): void;
 }
 

@@ -43,7 +43,7 @@ test('a deleted namespace comes back under live controllers', async (context) =>
   await call('POST', OVENS.collection, OVENS.object);
   await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
   const objects = namespaceObjects('shop');
-  // A new kind is served a moment after its definition.
+  // Retry, because the API server starts serving a custom resource only shortly after its definition is created.
   for (const { collection, object } of objects) await eventually(() => call('POST', collection, object), PATIENCE);
   const oven = await call('GET', `${objects.at(-1)!.collection}/web`);
   const owner = { apiVersion: oven.apiVersion, kind: 'Oven', name: 'web', uid: oven.metadata.uid, controller: true };

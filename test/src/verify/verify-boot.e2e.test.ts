@@ -33,7 +33,7 @@ describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
       'echo "checked $RESTORED_REVISION"',
     ].join(' && ');
     const flags = [...repository, '--temp-dir', scratch.file('tmp'), '-o', 'json'];
-    // The variables of the host's own cluster must reach neither etcd nor the check.
+    // The environment variables for the host's own cluster must affect neither the test etcd nor the check.
     const env = { ETCDCTL_USER: 'nobody:wrong', ETCD_CONFIG_FILE: scratch.file('missing.yml') };
     const { exitCode, stdout, stderr } = await runCli(['verify', '--then', check, ...flags], { env });
     expect(exitCode, stdout + stderr).toBe(0);

@@ -218,7 +218,7 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
     expect(kept.exitCode, kept.stderr).toBe(0);
     const one = JSON.parse(kept.stdout) as { revision: number; compactRevision: number; key: string };
     expect(one.compactRevision).toBe(one.revision - 100);
-    // A full that was created from the chain proves nothing about it: the proven range stays the same.
+    // A full snapshot that was derived from the chain cannot verify that chain, so the verified range stays the same.
     const proved = await verify(bucket, '--prove', '--newest');
     expect(proved.report.proofs.flatMap(({ comparisons }) => comparisons.map(({ key }) => key))).not.toContain(one.key);
     const { proofs } = (await verify(await copyOf('not-compacted'), '--prove', '--newest')).report;
@@ -232,7 +232,7 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
     }
     expect((await runCli(['compact', '--keep-history', 'soon', ...flags])).exitCode).toBe(2);
     const store = new LocalStore(bucket);
-    // Only the new full remains: every revision that it contains can be restored, and the one below cannot.
+    // Leave only the new full snapshot. Every revision that it contains can be restored, but the revision before them cannot.
     for (const { key } of (await readInventory(store, 'prod')).timelines[0]!.fulls) {
       if (key !== one.key) await store.delete([key, `${key}.json`]);
     }

@@ -79,7 +79,7 @@ test('the backups are listed after the flush, and what it has left is a doubt ab
     code: 'REVISION_NOT_RESTORABLE',
     remedy: expect.not.stringContaining('MISSING'),
   });
-  // Waiting changes do not explain a name that the backups lack.
+  // A backlog cannot explain a missing snapshot name, so the remedy must not mention the backlog.
   await expect(doubtsOf({ reason }, { kind: 'snapshot', key: 'absent' })).rejects.toMatchObject({
     remedy: expect.not.stringContaining(reason),
   });

@@ -193,7 +193,7 @@ describe.each(NATS_VERSIONS)('nats-server %s: permissions', (version) => {
     await using bus = await connectAs(server, role);
     const refused = refusalsOf(bus);
     for (const act of Object.keys(ACTS)) attempt(bus, act);
-    // The server answers in order, so this refusal ends the list.
+    // The server responds in order, so the error for this subject marks the end of the list of errors.
     bus.nc.publish('not.permitted');
     await eventually(() => refused.includes('publish not.permitted'));
     const expected = Object.entries(ACTS).filter(([, allowed]) => !allowed.includes(role));

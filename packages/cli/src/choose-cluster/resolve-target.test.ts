@@ -97,7 +97,7 @@ const READ_BACKUPS = [
   ],
 ];
 
-/** The same settings from each source, as further arguments and variables. */
+/** Returns, for each source of settings, the arguments and environment variables that pass the same settings through that source. */
 function sourcesOf(settings: Record<string, string>): Record<string, [string[], Record<string, string>]> {
   const entries = Object.entries(settings);
   const file = write('settings.yaml', entries.map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`).join(''));

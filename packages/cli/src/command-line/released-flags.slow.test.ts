@@ -9,8 +9,9 @@ const FIXTURES = join(import.meta.dirname, 'fixtures');
 const RELEASES = readdirSync(FIXTURES).flatMap((name) => /^flags-(.+)\.txt$/.exec(name)?.[1] ?? []);
 
 /**
- * A line of a fixture is a command of a release, with its actions, and then its flags. A flag is its spellings, `$name` for a name that only
- * variables and files have, `!` if only the command line has it, and `=` with the choices if it takes a value.
+ * Reads the commands of a release from its fixture. Each line has a command, its actions, and then its flags. A flag is written as its
+ * spellings. `$name` is a name that exists only in environment variables and files, `!` marks a flag that exists only on the command line,
+ * and `=` marks a flag that takes a value, followed by the choices.
  */
 function released(version: string): { name: string; actions: string[]; flags: string[] }[] {
   const text = readFileSync(join(FIXTURES, `flags-${version}.txt`), 'utf8');

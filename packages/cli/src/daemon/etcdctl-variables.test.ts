@@ -22,7 +22,7 @@ async function reached(
   return { options, told };
 }
 
-/** Writes the record that a backup leaves next to the fulls. */
+/** Writes the record that a backup stores next to the full snapshots. */
 async function recorded(dir: TempDir, endpoints: string[], more: object = {}): Promise<void> {
   const createdAt = '2026-12-01T00:00:00.000Z';
   const spec = { version: 1, name: 'prod', endpoints, store: { provider: 'Local', bucket: dir.path }, ...more };

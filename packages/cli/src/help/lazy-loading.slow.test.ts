@@ -25,7 +25,7 @@ test.each([
   { args: ['completion', 'bash'] },
 ])('etcd-ops $args loads only the texts and the lists of providers and policies', ({ args }) => {
   const hook = `data:text/javascript,${encodeURIComponent(HOOK)}`;
-  // An ETCD_OPS_ variable without a flag would load the core to search for similar names.
+  // Remove ETCD_OPS_ environment variables. An unknown one would load the core package, to search for similar names.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_OPS_')));
   const { status, stderr } = spawnSync(process.execPath, ['--import', hook, MAIN, ...args], { encoding: 'utf8', env });
   expect(status, stderr).toBe(0);

@@ -66,7 +66,7 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     const cache = ['--cache-dir', backups.scratch.file('cache')];
     await typeCommand(mirrorCommand, '--from-repository', ...flags, ...cache, ...backups.flags);
     const copied = await etcd.etcdctl('get', 'k', '--prefix');
-    // Without this order, a mirror that accepts the source would never end.
+    // Request a promotion first. Otherwise a mirror that wrongly accepted the source would run for ever.
     const orders = new MirrorTarget(target.keys, { name: 'test' });
     await orders.load();
     await orders.order({ version: 1, promoteAt: 'latest' });

@@ -3,7 +3,7 @@ import { durationMs } from '@etcd-ops/core';
 import { expect, test, vi } from 'vitest';
 import { restoreCommand } from './restore-command.ts';
 
-/** The fields of a request that the command lacks, each with its reason. */
+/** The fields of a restore request that the command does not have, each with the reason. */
 const REQUEST_ONLY = {
   cluster: 'It is --cluster-name, under the name that all requests use.',
   passwordHashes: 'It is --keep-password, without a password in NATS.',

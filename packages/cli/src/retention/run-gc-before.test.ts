@@ -167,7 +167,7 @@ function gcWithOffsite(): ReturnType<typeof withOptions> {
 const applyWithOffsite = (...words: string[]) =>
   tryCommand(gcWithOffsite(), 'apply', '--before', ...words, ...backups.flags);
 
-/** Returns a copy that lacks the newest delta. */
+/** Returns a copy of the repository that is missing the newest delta. */
 async function laggingCopy(): Promise<TestRepository> {
   await cp(backups.scratch.file('backups'), backups.scratch.file('copy'), { recursive: true });
   const copy = new TestRepository(backups.scratch.file('copy'));

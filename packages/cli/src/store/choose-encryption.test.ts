@@ -38,7 +38,7 @@ interface Scene {
   /** The recipients in the recorded settings, and in the file that those name. */
   recorded?: string;
   inFile?: string;
-  /** The recipients of the newest full. */
+  /** The encryption recipients of the newest full snapshot. */
   inUse?: 'ab';
   named?: string;
   /** The named recipients come from the file of `init`. */

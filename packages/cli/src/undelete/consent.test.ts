@@ -35,7 +35,7 @@ test('undelete keeps a volume and writes objects each only after a yes of its ow
   objects.release(CLAIM);
   world.controllers.bindsClaims = false;
   expect((await run(`${undelete} --yes`)).failure).toBe('UNDELETE_INCOMPLETE');
-  // No key is left to write, but the volume still lacks its policy.
+  // All keys have been written, but the volume's policy has not been restored yet.
   world.controllers.bindsClaims = true;
   objects.patch(VOLUME, { status: { phase: 'Available' } });
   const { failure, printed } = await run(`${undelete} --yes -o json`);
@@ -111,7 +111,7 @@ test('diff, rollback and its printed undo agree about a namespace, and what is r
 
   world.api.refuses = (asked) => (asked.endsWith('/secrets') ? 403 : undefined);
   expect(await diff()).toBe('KUBERNETES_FAILED');
-  // Another client writes at the last moment before the deletion.
+  // Another client writes just before the deletion.
   world.api.refuses = (asked) => void (asked.startsWith('DELETE') && objects.patch(ADDED, { data: { a: 'theirs' } }));
   const late = await run(`rollback cm/added -n shop --revision ${revision} --yes`);
   expect([late.failure, objects.field(ADDED, 'data.a')]).toEqual(['ROLLBACK_INCOMPLETE', 'theirs']);

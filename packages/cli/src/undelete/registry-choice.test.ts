@@ -4,7 +4,7 @@ import { withTerminal } from './testing/terminal.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** Returns what a script with --yes is told about a plan. */
+/** Returns the message about a plan that a script with --yes receives. */
 async function saidOf(typed: object, ...planned: Parameters<CheckRegistry>): Promise<string> {
   const said: string[] = [];
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => said.push(String(text)) > 0);

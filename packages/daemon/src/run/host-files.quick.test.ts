@@ -37,7 +37,7 @@ test("files are stored only beside a full of this host's own etcd", skipFor(miss
     const fenceFiles = new FenceFiles(home.path, cluster);
     if (isFenced) await fenceFiles.fence({ reason: 'cloned', host: 'origin', at: new Date().toISOString() });
     const backup = (await HostFilesBackup.open(options, { cluster, identities: undefined, logger, fenceFiles }))!;
-    // A poll ends by clearing a raised alert, so exactly one runs.
+    // A poll ends by clearing a raised alert. This fake alert then stops the backup, so exactly one poll runs.
     const alert = {
       isRaised: true,
       clear: () => backup[Symbol.dispose](),

@@ -124,7 +124,8 @@ test.for([
       await using _running = { [Symbol.asyncDispose]: () => daemon.stop() };
       // Each poll reads the fence, and then lists the writers unless it skips that.
       const [polls, listings] = [vi.spyOn(fenceFiles, 'readRefusal'), vi.spyOn(writers, 'list')];
-      // Polls that a slow disk has held back arrive together, and seven that await the same empty listing would skip one.
+      // Make listings return immediately. On a slow disk, delayed polls arrive together, and if seven of them wait for the same empty
+      // listing, one listing is skipped.
       if (!isActive) listings.mockResolvedValue([]);
       await eventually(() => {
         skipped =

@@ -8,7 +8,7 @@ import { storedSite } from '../testing/stored-site.ts';
 import { WriterPoll } from './writer-poll.ts';
 import { Handover, type Lack } from './handover.ts';
 
-// Each poll is what this host lacks. A plus marks a renewal of the standby's record before it.
+// Each word in the third column is one poll, and names what this host is missing. A plus means that the standby renewed its record first.
 test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; ageS?: number }, string, string]>([
   ['no lack', { canCapture: true }, 'none none+ none', 'stays stays stays'],
   ['a full disk', { canCapture: true }, 'none disk disk', 'stays stays yields'],

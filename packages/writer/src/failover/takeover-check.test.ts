@@ -9,7 +9,7 @@ import { storedSite } from '../testing/stored-site.ts';
 import { TakeoverCheck } from './takeover-check.ts';
 import { WriterPoll } from './writer-poll.ts';
 
-// This etcd is behind the backups, so its rows differ. The writer renews its record before each poll but a silent one.
+// This etcd is behind the backups, so its rows differ. The active daemon renews its record before every poll except a `silent` one.
 test.for([
   ['poll poll poll', 'waits waits fenced'],
   ['poll silent silent silent', 'waits waits waits waits'],

@@ -3,7 +3,7 @@ import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/t
 import { tempDir } from '@etcd-ops/test-kit';
 import { FenceFiles } from '../fence-file/fence-files.ts';
 
-/** Returns a state directory, and a repository whose timelines 1 and 2 each have a full of revision 2. */
+/** Returns a state directory, and a repository whose timelines 1 and 2 each have a full snapshot at revision 2. */
 export async function storedSite() {
   const dir = tempDir();
   const repository = new TestRepository(dir.file('store'));

@@ -40,7 +40,7 @@ function startScheduler() {
     notificationLog,
     program: received['program']!,
     chat: () => received['chat']!.map(({ text }) => text.split(/ \(|,/)[0]),
-    /** Counts incidents as PagerDuty does: only a trigger whose key is not open pages somebody. */
+    /** Counts incidents as PagerDuty does: a trigger pages an operator only if its key has no open incident. */
     pager: () => {
       const calls = received['pager']!.flatMap((event) => pagerDutyEvents(event, 'key')) as Record<string, string>[];
       const open = new Set<unknown>();

@@ -26,7 +26,7 @@ export class SimulatedCluster {
   watch: DeletionWatch | undefined;
   /** What happens in the cluster while a review waits. */
   meanwhile: () => void = () => undefined;
-  /** With a store, also raises and ends alarms. */
+  /** If true, and the cluster has a store, it also raises and clears alarms. */
   raisesAlarms = false;
   readonly #settings: AlarmSettings;
   readonly #store: ObjectStore | undefined;

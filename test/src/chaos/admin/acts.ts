@@ -65,7 +65,7 @@ async function startClone(
   const name = `clone-${clones.length + 1}`;
   const disk = scratch.file(name);
   const isApart = spawnSync('unshare', [...NAMESPACES, ...RENAME, 'true']).status === 0;
-  // A clone that is first under the name of its origin cannot be told from it.
+  // The clone may start first only if it has its own host name. Otherwise it would be indistinguishable from the original host.
   const hasHeadStart = isFirst && isApart;
   if (hasHeadStart) await host.stopDaemon();
   await host.whileDown(() => copyFolder(host.disk, disk));

@@ -1,16 +1,16 @@
 /**
- * The drill of an administrator's acts: `bin/chaos admin --rounds 30 --seed 7`. `--round 12 --rounds 1 --verbose` repeats one round with
- * its logs, and `--acts clone-host,reboot-slowly` plays a round of your choice. That flag may be repeated.
+ * The drill of administrator actions: `bin/chaos admin --rounds 30 --seed 7`. `--round 12 --rounds 1 --verbose` repeats one round with
+ * its logs, and `--acts clone-host,reboot-slowly` runs a round with the given actions. `--acts` may be repeated.
  *
  * Each round sets up a host with `init`, and does two or three things to it (acts.ts): objects are deleted, the host is cloned or reverted
  * to an older disk, the recovery key is changed, or `init` runs again. Then it only watches, for five minutes.
  *
- * The product may repair the damage or raise an alarm. A round fails when the oracle refutes a heartbeat or a `status`
- * (../oracle/oracle.ts), when the heartbeat has stopped although `status` is well, or when a clone has displaced production. Rounds mostly
- * wait, so about five fit on one core.
+ * etcd-ops may either repair the damage or raise an alarm. A round fails if a test restore (../oracle/oracle.ts) contradicts a heartbeat or
+ * `status`, if the heartbeat stops although `status` reports no problem, or if a clone takes over the backups from the production host.
+ * Rounds mostly wait, so about five can run on one core.
  *
- * `--harmless` draws from harmless-acts.ts instead. Such a round also fails if anybody is paged, if a shipped alert fires, or if `status`
- * ends with any problem but backups that are dated in the future.
+ * `--harmless` picks the actions from harmless-acts.ts instead. A round then also fails if an operator is paged, if a shipped alert rule
+ * fires, or if the final `status` reports any problem except backups that are dated in the future.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';

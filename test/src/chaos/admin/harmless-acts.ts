@@ -15,7 +15,7 @@ const SKEW_SECONDS_MAX = 600;
 /** A daemon has started and stored deltas, or stands by, after this time. */
 const RUN_MS = 40_000;
 
-/** After any sequence of these, the backups must go on without a person, and nobody may be paged. */
+/** Harmless actions. After any sequence of them, the backups must continue without manual intervention, and no operator may be paged. */
 export const HARMLESS_ACTS = {
   reboot: ({ host }) => host.whileDown(() => delay(5_000)),
   'kill-daemon': async ({ host }) => {

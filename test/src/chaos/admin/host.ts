@@ -157,7 +157,7 @@ export class Host implements AsyncDisposable {
     });
   }
 
-  /** No key is written twice, so a single row of another history shows in every later state. */
+  /** Writes a new key. No key is written twice, so even one row from a diverged history stays visible in every later state. */
   #write(): void {
     if (this.#isWriting) this.keys.put(`/${this.#options.name}/${++this.#writes}`, 'value').catch(() => undefined);
   }

@@ -19,9 +19,11 @@ async function readHistory(world: ChaosWorld, after: number): Promise<{ results:
 }
 
 /**
- * Checks that each tick has one task, and that no uploader stores two fulls for it. Delivery is at least once: when NATS is away for longer
- * than the wait for an acknowledgement, a second uploader gets the task that the first still runs, and both store a sound full
- * (docs/internals/MESSAGES.md). An attempt that begins after the full is stored takes none; the uploader's tests of crashes check that.
+ * Checks that each scheduled time has one task, and that no single uploader stores two full snapshots for that task.
+ *
+ * Two different uploaders may each store one, because tasks are delivered at least once. If NATS is down for longer than the
+ * acknowledgement timeout, a second uploader receives a task that the first is still running (docs/internals/MESSAGES.md). An attempt that
+ * begins after the snapshot is stored takes no new snapshot, which the uploader's crash tests check.
  */
 export class TickCheck {
   readonly #world: ChaosWorld;

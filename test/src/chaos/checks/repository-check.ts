@@ -39,7 +39,7 @@ export async function settled(world: ChaosWorld, timeoutMs: number, cluster = wo
         const plan = newestPlan(inventory);
         const position = (await positions(world.bus).get(positionKey(cluster)))?.value.revision ?? 0;
         said = `head ${revision}, durable ${position}, restorable ${JSON.stringify(restorableRanges(inventory))}`;
-        // A full alone is not enough: captured events must have become deltas.
+        // A full snapshot alone is not enough. The captured events must also have been uploaded as deltas.
         return plan !== undefined && plan.revision >= revision && position >= revision ? plan : false;
       },
       { timeoutMs, intervalMs: 100 },
@@ -54,7 +54,7 @@ function newestPlan(inventory: Inventory): RestorePlan | undefined {
     const plan = planRestore(inventory, { kind: 'latest' });
     return plan.timeline === inventory.timelines.at(-1)?.timeline ? plan : undefined;
   } catch (error) {
-    // After a fork or a gap, rows may be stored before the full on which they are based.
+    // After a diverged history or a gap, rows may be stored before the full snapshot on which they are based.
     if (isEtcdOpsError(error, 'NO_BACKUP') || isEtcdOpsError(error, 'NEWEST_NOT_RESTORABLE')) return undefined;
     throw error;
   }
@@ -192,10 +192,10 @@ export function checkGaps(inventory: Inventory, compactions: readonly number[]):
 }
 
 /**
- * Captured events must have become deltas without a hole, even where a full could restore the missing revisions: only a compaction explains
- * a hole. No revision may be in two deltas, with two exceptions, which readers clip. If NATS has lost recorded positions (`mayOverlap`), the
- * rows after an older one are cut again. If a task has ended before it recorded its position (`mayRepeat`), the next delta
- * begins where the one before it begins.
+ * Checks that the deltas cover all captured events, even if a full snapshot could restore the missing revisions. Only a compaction may
+ * cause a gap. No revision may be in two deltas, with two exceptions, in which readers skip the duplicates:
+ * - `mayOverlap`: NATS has lost recorded positions, so the rows after an older position are uploaded again.
+ * - `mayRepeat`: a task ended before it recorded its position, so the next delta begins at the same revision as the previous one.
  */
 export function checkDeltas(
   inventory: Inventory,
@@ -203,7 +203,7 @@ export function checkDeltas(
   { mayOverlap, mayRepeat = false }: { mayOverlap: boolean; mayRepeat?: boolean },
 ): void {
   for (const { timeline, fulls, deltas: all } of inventory.timelines) {
-    // Deltas that no full needs any more may be in the middle of their removal.
+    // Ignore deltas that are older than the oldest full snapshot, because garbage collection may be deleting them.
     const deltas = all.filter(({ last }) => last > (fulls[0]?.revision ?? 0));
     let reached = (deltas[0]?.first ?? 1) - 1;
     for (const [index, { first, last, key }] of deltas.entries()) {

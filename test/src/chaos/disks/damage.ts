@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import type { Random } from '@etcd-ops/core';
 import type { Frame } from './log-frames.ts';
 
-/** The database of a member at a moment when it had all entries up to `index`. */
+/** A member's database at a time when it contained all entries up to `index`. */
 export interface Flush {
   index: number;
   bytes: Buffer;

@@ -32,8 +32,8 @@ export function readFrames(walDir: string): Frame[] {
 }
 
 /**
- * Returns the entries that can still be proved, and whether the log looks as if nothing had followed its last intact frame. A frame's
- * checksum continues that of the frame before, so both must be intact.
+ * Returns the entries whose checksums can still be verified, and whether the log appears to end at its last intact frame. Each frame's
+ * checksum continues from the previous frame's, so both frames must be intact.
  */
 export function compareFrames(frames: readonly Frame[]): { provable: Set<number>; looksComplete: boolean } {
   const paths = new Set(frames.map(({ path }) => path));

@@ -9,7 +9,10 @@ import { compareFrames, readFrames } from './log-frames.ts';
 import { ask, readContent, Workload } from './workload.ts';
 
 export interface Outcome {
-  /** `all`: every acknowledged write is back. `some`: an earlier state. `nothing`: the command refused, and nothing could be proved. */
+  /**
+   * What was recovered. `all`: every acknowledged write. `some`: an earlier state. `nothing`: the command refused, and no data was
+   * verifiable.
+   */
   end: 'all' | 'some' | 'nothing' | 'failed';
   findings: string[];
   transcript: string[];
@@ -108,7 +111,7 @@ class Site {
     await workload.interrupt(() => etcd.kill());
   }
 
-  /** Damages the files, and returns the last entry that the undamaged parts prove, or -1. */
+  /** Damages the files. Returns the index of the last entry that can be verified from the undamaged parts, or -1. */
   damage(): { allowedIndex: number; isLossHidden: boolean } {
     const { history, members } = this.#round;
     let allowedIndex = this.#backupIndex ?? -1;

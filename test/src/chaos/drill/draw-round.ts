@@ -1,8 +1,11 @@
 import { Random } from '@etcd-ops/core';
 
-/** Faults of some members. `damaged`: a value has other bytes. `behind`: it lacks writes, although its raft index is that of the others. */
+/**
+ * Faults of single members. `damaged`: a value is corrupted. `behind`: writes are missing, although the raft index matches the other
+ * members.
+ */
 const OF_MEMBERS = ['killed', 'wiped', 'frozen', 'isolated', 'unreachable', 'damaged', 'behind', 'expired'] as const;
-/** Faults of the cluster, and of the way to it. `alarm`: CORRUPT is raised, although all data is equal. */
+/** Faults of the whole cluster, or of the connection to it. `alarm`: CORRUPT is raised, although all members have the same data. */
 const OF_CLUSTER = ['full', 'alarm', 'balancer', 'proxy', 'client-expired'] as const;
 export const FAULT_KINDS = [...OF_MEMBERS, ...OF_CLUSTER] as const;
 /**

@@ -6,7 +6,7 @@ import { put } from './etcd-gateway.ts';
 import type { Host } from './host.ts';
 
 const SOUND = 'sound-value';
-/** A member that is behind lacks the key with its name, and those after it. */
+/** A member with the fault `behind` is missing the key that has its name, and all later keys. */
 const MISSED = memberNames(5).map((name) => `missed/${name}`);
 /** What every cluster holds when a round begins. */
 export const FIRST_PAIRS: ReadonlyMap<string, string> = new Map([
@@ -42,7 +42,7 @@ export class FirstData implements AsyncDisposable {
       `--initial-advertise-peer-urls=${host.peerUrl}`,
     );
     if (state !== 'damaged') return;
-    // Each disk fails in its own way: equal damage on a majority cannot be told from sound data.
+    // Damage each member differently, because identical damage on a majority would be indistinguishable from intact data.
     const database = join(host.dataDir, 'member', 'snap', 'db');
     const wrong = `wrong-at-${host.name}`.padEnd(SOUND.length, '-');
     await writeFile(database, (await readFile(database, 'latin1')).replaceAll(SOUND, wrong), 'latin1');

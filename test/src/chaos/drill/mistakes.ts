@@ -12,7 +12,7 @@ interface Site {
 /** etcd refuses a change of members until all of them have been connected for five seconds. */
 const PATIENCE = { timeoutMs: 120_000, intervalMs: 300 };
 
-/** Does what a person may do to a member by hand. */
+/** Simulates the mistakes that an operator can make on a member. */
 export async function makeMistakes(site: Site): Promise<void> {
   for (const kind of MISTAKES) {
     for (const name of struckBy(site.round, kind)) {
@@ -26,7 +26,7 @@ export async function makeMistakes(site: Site): Promise<void> {
 
 const MAKE: Record<(typeof MISTAKES)[number], (host: Host, site: Site) => Promise<void>> = {
   async forced(host) {
-    // A member that reached it would be told that it has been removed, and would stop.
+    // Isolate the host. Otherwise a member that connects to it would get the reply that the member was removed, and would stop.
     host.isIsolated = true;
     await host.kill();
     await host.start('--force-new-cluster');

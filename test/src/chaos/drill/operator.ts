@@ -17,7 +17,7 @@ const WAIT_MS = 3_000;
 /** What `members` answered: a verdict, or only a failure when no endpoint does. */
 export type Report = { verdict: Verdict } | { failure: string };
 
-/** A person who knows nothing about the faults, and does what etcd-ops prints: runs its commands, and works on the hosts when told to. */
+/** Simulates an operator who knows nothing about the faults, and only follows the commands and instructions that etcd-ops prints. */
 export class Operator {
   /** Commands, their output, and the work on the hosts. */
   readonly transcript: string[] = [];
@@ -214,7 +214,7 @@ export class Operator {
     { isQuiet = false, onStarted = () => {} }: { isQuiet?: boolean } & Pick<CliOptions, 'onStarted'> = {},
   ): Promise<CliResult> {
     const { endpoints, certificate, scratch } = this.#site;
-    // As variables, they hold for every printed command, so that none of them can fall back on a default address.
+    // Use environment variables, which apply to every printed command, so that no command can fall back to a default address.
     const env = {
       ETCD_OPS_ENDPOINTS: endpoints.join(','),
       ETCD_OPS_BUCKET: scratch.file('backups'),

@@ -28,7 +28,7 @@ export class Relay {
     await once(this.#server, 'listening');
   }
 
-  /** Ends all connections: after a cut, they lack bytes. */
+  /** Closes all connections, because their streams are missing data after the relay was cut. */
   reset(): void {
     for (const socket of this.#sockets) socket.destroy();
   }

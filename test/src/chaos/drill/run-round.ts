@@ -21,7 +21,7 @@ const IDLE_INSPECTIONS_MAX = 2;
 const IDLE_MS = 6_000;
 
 export interface RoundResult {
-  /** `person`: the last message names a decision that only a person can make. */
+  /** `person` means that the last message asks for a decision that only an operator can make. */
   end: 'healthy' | 'person' | 'failed';
   /** Broken rules. */
   findings: string[];
@@ -52,7 +52,7 @@ export async function runRound(round: Round, data: FirstData): Promise<RoundResu
     end = await followAdvice(site, operator, findings);
     await writes[Symbol.asyncDispose]();
     if (end === 'healthy') await requireHealthy(site, writes);
-    // What only wiped disks held is lost with them. A damaged disk is no source either, but the operator must hear what it holds.
+    // Data that was only on wiped disks may be lost. Data that was only on a damaged disk may be lost only if the operator was warned.
     const isToldOfLoss = operator.transcript.some((text) => text.includes('exist only in'));
     const isAllWiped =
       struckBy(round, 'wiped', ...(isToldOfLoss ? (['damaged', 'behind'] as const) : [])).length === round.size;

@@ -28,7 +28,7 @@ export interface Round {
   /** How many clusters have both the store and the etcd that faults strike. */
   clusters: number;
   faults: Fault[];
-  /** When the daily full and the daily proof are due. */
+  /** When the daily full snapshot and the daily test restore are due. */
   tickSeconds: number;
   /** The writes end with the faults, so that no later change can repair anything. */
   fallsQuiet: boolean;

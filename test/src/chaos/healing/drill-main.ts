@@ -2,19 +2,20 @@
  * The drill of outages: `bin/chaos healing --rounds 40 --seed 7`. `--round 12 --rounds 1 --verbose` repeats one round with its logs.
  *
  * Each round starts a daemon, a fleet, or a fleet on three NATS nodes (`--layout daemon`, `fleet` or `three-nodes`), on the oldest or the
- * newest nats-server. There are two etcds and two stores, and faults strike one of each. Six clusters (`--clusters`) have both of those, and
- * three more have the other combinations. In an odd round, that store or etcd or both fail for two minutes, beside one of three NATS nodes.
- * In an even round, two to four short faults of any kind overlap. The daily full and proof are due meanwhile.
+ * newest nats-server. There are two etcds and two stores, and faults affect one etcd and one store. Six clusters (`--clusters`) use both
+ * the affected etcd and the affected store, and three more use the other combinations. In an odd round, that store, that etcd or both fail
+ * for two minutes, along with one of the three NATS nodes. In an even round, two to four short faults of any kind overlap. The daily full
+ * snapshot and test restore are due during the faults.
  *
  * The first invariant is healing. After the faults nothing is touched, except that a supervisor starts processes that have exited. Within
  * two minutes:
  *
- * - the stores and a copy restore every revision of every cluster, and have the daily fulls;
- * - the daily proof and retention have run;
+ * - the stores and an off-site copy can restore every revision of every cluster, and have the daily full snapshots;
+ * - the daily test restore and retention have run;
  * - `status` shows no problem.
  *
- * At last a restore must have the hash of etcd. One thing may need a person: the NATS of a fleet after its disk was full. If `status` names
- * the restart, the drill does it, and the two minutes begin again. Such a round is counted apart, and not as passed.
+ * Finally, a restore must have the same hash as etcd. Only one case may need an operator: restarting a fleet's NATS after its disk was full.
+ * If `status` asks for that restart, the drill performs it, and the two minutes begin again. The round is counted separately, not as passed.
  *
  * The second invariant is isolation: clusters that no fault touches stay within the budget, and raise no alert (isolation.ts). The budget is
  * in real time, so give each round of `--parallel` a core.

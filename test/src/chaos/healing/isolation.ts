@@ -24,9 +24,9 @@ const ELECTION_MS = 20_000;
 const HANG = { forMs: 40_000, lateMs: 30_000 };
 const GIVE_UP_MS = 60_000;
 const POLL_MS = 1_000;
-/** Fulls are rare, because a full would also store the change that waits for a delta. */
+/** The pause between tasks of each kind. Full snapshots are rare, because one would also back up the change that is waiting for a delta. */
 const PAUSE_MS = { delta: 1_000, full: 45_000, restore: 20_000 };
-/** A store that refuses or an etcd that is down for this long must have raised an alert. */
+/** An alert must have been raised when a store has rejected requests, or an etcd has been down, for this long. */
 const ALERTED_SECONDS = 120;
 
 type Work = keyof typeof BUDGET_MS;
@@ -108,7 +108,7 @@ function withoutElections({ faults }: Round, fromMs: number, toMs: number): numb
     .toSorted((left, right) => left - right);
   let countedMs = 0;
   let reachedMs = fromMs;
-  // Windows may overlap, and a moment is excused only once.
+  // Election windows may overlap, and the overlapping time is subtracted only once.
   for (const atMs of windows) {
     countedMs += Math.max(0, Math.min(atMs, toMs) - reachedMs);
     reachedMs = Math.max(reachedMs, atMs + ELECTION_MS);

@@ -9,7 +9,9 @@ import { MAIN_CLUSTER, MAIN_DELTA_PERIOD_MS, startSite, type Site, type SiteClus
 import { strike, supervise } from './strike.ts';
 
 const HEALING_MS_MAX = 120_000;
-/** The first fulls of many clusters take minutes on a busy machine, and are not what the drill judges. */
+/**
+ * The startup timeout. The first full snapshots of many clusters take minutes on a busy machine, and the drill does not test their speed.
+ */
 const START_MS_MAX = 300_000;
 const POLL_MS = 4_000;
 /** Time for the services to take up the schedule of the round. */
@@ -18,7 +20,7 @@ const LEAD_MS = 10_000;
 export interface Outcome {
   /** `person`: the NATS of a fleet had to be restarted, and `status` said so. */
   end: 'healed' | 'person' | 'failed';
-  /** From the end of the last fault, or from the restart by a person. */
+  /** The time since the end of the last fault, or since the manual restart. */
   seconds: number;
   findings: string[];
   /** Processes that ended by themselves and were started again. */
@@ -55,7 +57,8 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   await using owned = new AsyncDisposableStack();
   const { clusters, nats } = site;
   const etcds = [...new Set(clusters.map(({ etcd }) => etcd.keys))];
-  // A full needs only some of the services, and polling the store would slow down their start.
+  // Wait for each service's log line. A full snapshot would not show that all services are up, and polling the store would slow their
+  // start.
   for (const command of site.processes.values()) await command.printed('service-started');
   for (const { store, name } of clusters) {
     await eventually(() => untilRestorable(store.objects, name, 1), { timeoutMs: START_MS_MAX });

@@ -7,7 +7,7 @@ const POLL_MS = 500;
 const REVISIONS_MAX = 500;
 const CATCH_UP_MS_MAX = 180_000;
 
-/** Records each state of an etcd through its own API, and until when it held it. The record outlives a revert or a compaction of etcd. */
+/** Records each state of an etcd through etcd's API, and when the state ended. The record survives a revert or a compaction of etcd. */
 export class EtcdStates implements Disposable {
   readonly #keys: Keys;
   readonly #heldUntilMs = new Map<string, number>();

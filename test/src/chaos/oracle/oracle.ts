@@ -1,9 +1,9 @@
 /**
- * The oracle that the drills share: whenever `status` says that all is well, or the heartbeat is called, a new machine with only the bucket
- * and the recovery key restores what etcd held a stated time before.
+ * The test oracle that the drills share. Whenever `status` says that all is well, or a heartbeat is sent, the oracle checks that claim. A
+ * new machine with only the bucket and the recovery key must be able to restore the data that etcd had a given time earlier.
  *
- * It uses no code of the product. What etcd held comes from etcd (etcd-states.ts), and the restore is typed as the manual has it, on a copy
- * of the bucket from the moment of the claim (new-machine.ts). Keys are compared with their values, revisions, versions and leases.
+ * The oracle uses no etcd-ops code. The expected data comes from etcd (etcd-states.ts). The restore uses the commands in the manual, on a
+ * copy of the bucket from the time of the claim (new-machine.ts). Keys are compared with their values, revisions, versions and leases.
  */
 import type { Keys, S3Bucket, Webhook } from '../../fixture/index.ts';
 import { EtcdStates } from './etcd-states.ts';

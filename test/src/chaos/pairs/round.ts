@@ -86,7 +86,7 @@ export class Round {
     const host = await site.findWriter();
     if (host === undefined) return this.#note(`${fault}: no host is left`);
     if (fault === 'disk-tight' && !ledger.hasStore) {
-      // Only a long stream is in danger of being dropped. The other order of these faults has a short one.
+      // Make the stream long, because only a long stream risks being dropped. The reverse order of these two faults tests a short stream.
       await this.#write(Math.ceil((1.4 * LONG_STREAM_BYTES) / LARGE_VALUE_BYTES), LARGE_VALUE_BYTES);
       await this.#leaveChangesWaiting();
     }
@@ -102,7 +102,7 @@ export class Round {
     if (isInTime) await this.#leaveChangesWaiting();
   }
 
-  /** Only the store returns. A tight disk stays tight, because it would take a person to free it. */
+  /** Brings back only the store, and waits for recovery. A nearly full disk stays that way, because freeing it would need an operator. */
   async #awaitHealing(): Promise<void> {
     const ledger = this.#ledger;
     await bringStoreBack(this.#site);
@@ -123,7 +123,7 @@ export class Round {
     if (ledger.hasEtcd && this.#site.members().length < this.#site.hosts.length) {
       this.#findings.push('rule 3: a member has died');
     }
-    // Until a writer record has expired, nobody can tell its daemon from one that works.
+    // Wait for the writer record to expire. Until then, its daemon is indistinguishable from a working daemon.
     if (findUnrestorable([ledger.writes.at(-1)!.revision], ranges).length > 0) {
       await delay(this.#recordLifeMs + EFFECT_MS);
     }

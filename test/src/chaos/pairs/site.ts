@@ -24,7 +24,7 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 
 const CLUSTER = 'prod';
 const PORTS = { store: 9_000, client: 9_100, peer: 9_200 };
-/** From this size on, the default reserve is at its maximum. The image takes only the room of what is written. */
+/** The disk size at which the default reserved space reaches its maximum. The image is sparse, so only written data uses disk space. */
 const DISK_SIZE = '20G';
 /** Rounds share the processor, so a member may be late without being dead. */
 const PATIENT_MEMBERS = ['--heartbeat-interval=500', '--election-timeout=5000'];

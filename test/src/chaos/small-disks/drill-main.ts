@@ -1,12 +1,12 @@
 /**
  * The drill of small shared disks: `bin/chaos small-disks --rounds 6 --seed 7`. `--round 2 --rounds 1` repeats a round.
  *
- * Its invariant is that etcd lives and takes writes whenever it would without us. etcd, the daemon and the temporary
- * files of commands share a disk, which always has room for etcd alone. The store fails under load until the capture
- * has paused. In an odd round, another program then takes all that etcd does not need. Commands read the past
- * meanwhile, and each must work or name the flag for another disk.
+ * It checks that etcd keeps running and accepting writes whenever it would do so without etcd-ops. etcd, the daemon and the
+ * temporary files of commands share a disk, which always has enough space for etcd alone. The store fails under load until
+ * capture pauses. In an odd round, another program then fills all the space that etcd does not need. Meanwhile, commands read
+ * past revisions. Each command must either succeed or name the flag that selects another disk.
  *
- * When the store and the room are back, a restore must have the keys of etcd, and `status` must report the gap.
+ * When the store and the disk space are available again, a restore must have the same keys as etcd, and `status` must report the gap.
  *
  * In every third round, the store is a folder on that disk, and only its small deltas fill it. They must leave the
  * space of two WAL files, and etcd must then live through two more of those files.

@@ -11,15 +11,15 @@ export function chaosSeed(usual = Date.now() % 1_000_000_000): number {
   return seed;
 }
 
-/** Returns the environment of a process, without the variables for tests or for other etcds. */
+/** Returns the environment for a child process, without the environment variables of the tests or of other etcds. */
 export function plainEnvironment(): NodeJS.ProcessEnv {
   const isForeign = (name: string) => name.startsWith('ETCD') || name.startsWith('VITEST') || name === 'NODE_OPTIONS';
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
 }
 
-/** The variable that marks every process of a world, whatever started it. */
+/** The environment variable that marks every process of a test world, regardless of what started the process. */
 export const WORLD_VARIABLE = 'ETCD_OPS_TEST_WORLD';
-/** The variable that names the control file of `fault-hook.ts`. */
+/** The environment variable that names the control file of `fault-hook.ts`. */
 export const FAULTS_VARIABLE = 'ETCD_OPS_TEST_FAULTS';
 
 export function environmentOf(pid: number): string {

@@ -262,7 +262,7 @@ export class ChaosWorld implements AsyncDisposable {
 }
 
 function isInterruptedDelta(line: string): boolean {
-  // The first line of a log may lack its beginning, and the last one its end.
+  // Match only complete lines, because the first and last lines of a log may be truncated.
   if (!/^\{"level".*"event":"task-failed".*\}$/.test(line)) return false;
   const { kind, error } = JSON.parse(line) as { kind?: string; error?: { code?: string } };
   return kind === 'delta' && error?.code?.startsWith('BUS_') === true;

@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import type { ProcessFaults } from './process-faults.ts';
 
 /**
- * Loaded into a service under test by `node --import`. Imitates a wall clock that steps, a full disk and a slow disk, as set in the control
- * file, which is read repeatedly. The service itself is unchanged.
+ * Loaded into a service under test by `node --import`. Simulates wall clock jumps, a full disk and a slow disk, as set in the control file,
+ * which is polled. The service itself is unchanged.
  */
 const path = process.env['ETCD_OPS_TEST_FAULTS'];
 const REREAD_MS = 50;

@@ -89,7 +89,7 @@ export class ServiceProcess implements AsyncDisposable {
     return this.#earlierLogs + (this.#process?.log() ?? '');
   }
 
-  /** Two faults may try to restart it at the same moment: only one process is started. */
+  /** Starts the service. If two faults restart it at the same time, only one process is started. */
   async start(): Promise<void> {
     await (this.#starting ??= this.#start().finally(() => (this.#starting = undefined)));
   }

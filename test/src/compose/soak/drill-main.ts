@@ -1,8 +1,8 @@
-// The long run of the Compose fleet, on a real engine and with the limits that we ship. It has three parts:
-//   levels    Periods and health checks are sped up. Each kind of task must keep succeeding, and nothing may grow with time.
-//   backlog   The uploader stands still until the event stream is full. NATS is killed, and the stream must then drain.
-//   backlogs  The watcher of 100 clusters returns when each is 10 MiB behind. Then all their smaller streams fill up and drain.
-// After each, no container may have crashed, and the restore of each cluster must have etcd's own hash.
+// The soak test of the Compose fleet, on a real container engine and with the shipped resource limits. It has three parts:
+//   levels    Periods and health checks are sped up. Each kind of task must keep succeeding, and resource usage must not keep growing.
+//   backlog   The uploader is stalled until the event stream is full. NATS is killed, and the stream must then drain.
+//   backlogs  The watcher of 100 clusters comes back when each is 10 MiB behind. Then all their smaller streams fill up and drain.
+// After each part, no container may have crashed, and the restore of each cluster must have the same hash as etcd.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';

@@ -20,7 +20,9 @@ export type Sample = Readonly<Record<GaugeName, number>>;
 
 export interface Level {
   gauge: string;
-  /** The lowest value in each quarter of the run. Work in progress and garbage raise the peaks, and only a leak raises these. */
+  /**
+   * The lowest value in each quarter of the run. Work in progress and garbage increase the peaks, but only a leak increases these minimums.
+   */
   floors: number[];
   verdict: 'level' | 'grows' | 'unknown';
 }

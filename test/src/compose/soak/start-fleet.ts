@@ -13,7 +13,9 @@ export const CLUSTER = 'prod';
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
 const UP_MS = 600_000;
 
-/** A minute has the fulls of an hour, and the proofs of two days. The cluster `down` keeps the paths of failures busy. */
+/**
+ * Accelerated schedules: each minute has an hour's full snapshots and two days' test restores. The cluster `down` exercises error handling.
+ */
 export const SPED_UP = `
   snapshots: { schedule: '@every 20s', deltaPeriodMs: 1000 }
   retention: { maxBackups: 3, gcPeriodMs: 5000, graceMs: 5000 }
@@ -26,7 +28,9 @@ clusters:
   - { name: down, endpoints: ['http://etcd:1'] }
 `;
 
-/** Returns clusters without further fulls, so that a restore needs every change that has waited. They all name the same etcd. */
+/**
+ * Returns clusters that take no further full snapshots, so that a restore needs every change in the backlog. They all use the same etcd.
+ */
 export function withDeltasOnly(clusters: number, streamMib: number): string {
   const names = Array.from({ length: clusters }, (_, index) => (index === 0 ? CLUSTER : `twin-${index}`));
   return `

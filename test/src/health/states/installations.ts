@@ -45,7 +45,7 @@ export async function startDaemons(owned: AsyncDisposableStack): Promise<Install
   };
 }
 
-/** The six services and a second scheduler, on a NATS with the accounts and rights of `nats-config`. */
+/** Starts the six services and a second scheduler, on a NATS server with the accounts and permissions from `nats-config`. */
 export async function startFleet(owned: AsyncDisposableStack): Promise<Installation> {
   const production = owned.use(await startProduction({ withoutDaemons: true }));
   const { scratch, hosts, client, s3, network, storeEndpoint, webhookUrl } = production;

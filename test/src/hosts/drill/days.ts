@@ -102,7 +102,7 @@ async function goBack({ site, daemon, value }: Round): Promise<string[]> {
   return ['cluster', '--revision', String(revision)];
 }
 
-/** After a recovery of all members, a client that has seen the old cluster must be told to read everything again. */
+/** Recovers all members. A client that was connected to the old cluster must then be forced to read all keys again. */
 async function rebuild(
   { site: { cluster }, operator }: Round,
   words: string[],

@@ -1,4 +1,4 @@
-// bin/chaos hosts --rounds 10 --seed 7: the recoveries over ssh, each with a kill or a loss of power at a random moment.
+// bin/chaos hosts --rounds 10 --seed 7: runs the recoveries over ssh, and interrupts each at a random time with a kill or a power failure.
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';

@@ -18,7 +18,7 @@ export interface Layout {
 
 const numbered = (_: SshHost, number: number): string => `etcd${number}`;
 
-/** Imitations: the installers themselves do not run. */
+/** Simulated layouts of the etcd installers. The installers themselves are not run. */
 export const LAYOUTS: Readonly<Record<string, Layout>> = {
   kubespray: { settingsIn: 'variables', nameOf: numbered },
   kubeasz: { settingsIn: 'flags', nameOf: ({ address }) => `etcd-${address}`, hasPlainLoopback: true },

@@ -15,8 +15,8 @@ const KEYS = 7;
 const LOSE_MEMBER = 'systemctl kill --signal KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/*/member';
 
 /**
- * Cuts the power of three hosts and of their store, which returns last. etcd takes writes and compacts them meanwhile.
- * Then the cluster is lost, and docs/operations/cluster-lost.md must bring back its last write, and a compacted moment.
+ * Cuts the power of three hosts and of their store. The store comes back last, and until then etcd accepts writes and compacts them. Then
+ * the cluster is lost. The steps in docs/operations/cluster-lost.md must restore its last write, and also a compacted revision.
  */
 export async function runPowerFailure(isVerbose: boolean): Promise<void> {
   await using survivors = await startSurvivors(isVerbose);

@@ -8,7 +8,7 @@ export interface Site {
   stepMs: number;
   /** Stores the value that a round is judged by, as an application would. Returns its revision. */
   write: (value: string) => Promise<number>;
-  /** Makes changes that a recovery to an earlier moment must take back. */
+  /** Makes changes that a recovery to an earlier point in time must undo. */
   makeMistake: () => Promise<void>;
   loseData: (host: SshHost) => Promise<unknown>;
   /** Replaces a host with one that has never been set up. Only kubeadm can bring such a host back. */

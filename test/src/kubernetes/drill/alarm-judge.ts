@@ -30,7 +30,7 @@ export async function readAlarms(
   }
 }
 
-/** Two pipelines create and delete namespaces. The daemon ignores those of `ci`, and has not been told of `preview`. */
+/** Runs two pipelines that create and delete namespaces. The daemon is configured to ignore those of `ci`, but not those of `preview`. */
 export async function runPipelines({ call }: ApplicationCluster, seed: number): Promise<void> {
   for (let run = 0; run < PIPELINE_RUNS; run++) {
     for (const name of [`ci-${seed}-${run}`, `preview-${seed}-${run}`]) {
@@ -41,7 +41,7 @@ export async function runPipelines({ call }: ApplicationCluster, seed: number): 
   }
 }
 
-/** Ordinary work raises one alarm in all rounds together, which says how to prevent it. */
+/** Checks that ordinary work raises exactly one alarm over all rounds, and that this alarm suggests a pattern of namespaces to ignore. */
 export async function faultsOfOrdinaryWork(cluster: ApplicationCluster, from: number): Promise<string[]> {
   const alarms = (await readAlarms(cluster, 0)).filter(
     ({ revision, name }) => revision >= from || name.startsWith('preview-'),
@@ -51,7 +51,10 @@ export async function faultsOfOrdinaryWork(cluster: ApplicationCluster, from: nu
     : [`ordinary work raised ${JSON.stringify(alarms)}`];
 }
 
-/** Every accident here takes a disk or an application, so it raises an alarm, which ends only when the application is back. */
+/**
+ * Checks that an accident raises an alarm, which ends only when the application is back. Every accident here deletes a disk or an
+ * application.
+ */
 export async function faultsOfAlarms(
   cluster: ApplicationCluster,
   { from, isBack }: { from: number; isBack: boolean },

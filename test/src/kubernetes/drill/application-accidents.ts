@@ -151,7 +151,10 @@ export const APPLICATION_ACCIDENTS = {
     return await followPrinted(scene, second, /^ {2}kubectl .*/gm, gitOps);
   },
 
-  /** The disk is kept in time, but GitOps brings the namespace back with an empty database, and without what Git lacks. */
+  /**
+   * The volume is set to Retain in time, but GitOps recreates the namespace with an empty database, and without the objects that are not in
+   * Git.
+   */
   async recreated(scene) {
     const { cluster, app, volume, moment, faults } = scene;
     const gitOps = await startGitOps(scene);

@@ -83,7 +83,7 @@ function isPending({ object }: Listed, state: ClusterState): boolean {
 
 /**
  * Waits until no controller has work left, and two listings are equal.
- * @param act plays the controllers that this cluster lacks.
+ * @param act simulates the controllers that this cluster does not run.
  */
 export async function settledState(
   kubernetes: TestKubernetes,

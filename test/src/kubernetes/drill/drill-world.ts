@@ -137,7 +137,7 @@ export class DrillWorld implements AsyncDisposable {
     for (const key of sameName ? [next, { ...this.#newKey(name), provider }] : [next]) {
       await this.#configure([key, this.#key]);
       await this.#kubernetes.restartApiServer();
-      // A new API server lists custom kinds a moment after the others.
+      // A newly started API server lists custom resources slightly later than the built-in ones.
       await eventually(() => this.#listsCustomKinds(), PATIENCE);
       const state = await eventually(() => listCluster(this.#kubernetes), PATIENCE);
       for (const { path, plural, object } of state.values()) {

@@ -11,7 +11,7 @@ import { CONFIG_MAP, Shop } from './shop.ts';
 
 /** A fault that is still there after this time is no slow controller. */
 const VERDICT_MS = 45_000;
-/** What undelete may say when it cannot read or prove a key. */
+/** The messages that undelete may print when it cannot read or verify an encryption key. */
 const KEY_EXCUSES = [
   'encryption-key',
   'no-owner',
@@ -108,7 +108,7 @@ async function rotate(world: DrillWorld, { rotation, keys }: Round): Promise<str
 
 function lacksKeys({ options: { encrypted } }: DrillWorld, { rotation, keys, accident }: Round): boolean {
   if (rotation !== 'none') return keys !== 'both';
-  // The Secret in the namespace default proves the key of Secrets, but tells neither their uid nor their owners.
+  // The Secret in the namespace `default` confirms the encryption key of Secrets, but does not reveal their uids or owners.
   return (
     keys === 'none' &&
     encrypted.some((resource) => resource !== 'secrets' || !['namespace', 'release'].includes(accident))

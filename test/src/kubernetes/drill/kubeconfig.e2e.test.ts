@@ -227,7 +227,7 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
   test('plain keys, a pending deletion and another cluster are refused', async () => {
     const { etcd } = world.kubernetes;
     await new Keys(etcd).put('/config/mode', 'old');
-    // The uid of kube-system tells clusters apart.
+    // The uid of the namespace kube-system identifies a cluster.
     const namespace = '/registry/namespaces/kube-system';
     const own = await world.kubernetes.call('GET', '/api/v1/namespaces/kube-system');
     const withUid = (uid: unknown): string => JSON.stringify({ ...own, metadata: { name: 'kube-system', uid } });

@@ -60,7 +60,7 @@ describe(
         await shop.make(kindOf('v1', 'Pod', 'pods'), 'root', {
           spec: { hostNetwork: true, containers: [{ name: 'a', image: 'example.invalid/a' }] },
         });
-        // The moment has what the controllers make of the Deployment.
+        // Wait until the controllers have created the Deployment's objects, so that the point in time includes them.
         await eventually(async () => {
           const { status } = await world.kubernetes.call('GET', shop.pathOf(DEPLOYMENT, 'web'));
           return (status as { replicas?: number }).replicas === 1;

@@ -15,7 +15,7 @@ export function claimFolder(directory: string, namespace: string, claim: string)
   return join(directory, namespace, 'claims', claim);
 }
 
-/** Starts etcd with the flags, variables and volumes of its pod. Start scripts of the image, as Bitnami has them, do not run. */
+/** Starts etcd with the flags, environment variables and volumes of its pod. The image's start scripts, such as Bitnami's, are not run. */
 export async function startEtcdPod(
   { metadata, spec }: Pod,
   { call }: TestKubernetes,

@@ -127,7 +127,7 @@ export class ManualSite implements AsyncDisposable {
     return ((await this.kubernetes.call('GET', pathOf(resource)))['status'] ?? {}) as Status;
   }
 
-  /** Returns the variable with which a page approves the plan of a task. */
+  /** Returns the shell variable that a page of the manual uses to approve the plan of a task. */
   async planOf(namespace: Namespace, task: string): Promise<Variables> {
     return { PLAN: (await this.statusOf(`${namespace}/etcdtasks/${task}`)).plan!.id };
   }

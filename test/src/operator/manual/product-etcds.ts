@@ -1,7 +1,7 @@
 /**
- * Stand-ins for the etcds that the charts of the products install: the same names, variables, flags, mounts and Secrets, without what only a
- * node reads. Sources: apache/apisix-helm-chart 2.14.0 (with Bitnami's etcd 12.0.18), zilliztech/milvus-helm 5.0.19 (with Bitnami's etcd
- * 8.12.0) and clastix/kamaji-etcd 0.17.0.
+ * Stand-ins for the etcds that the Helm charts of other products install. They have the same names, environment variables, flags, mounts
+ * and Secrets, but omit the fields that only a node reads. Sources: apache/apisix-helm-chart 2.14.0 (with Bitnami's etcd 12.0.18),
+ * zilliztech/milvus-helm 5.0.19 (with Bitnami's etcd 8.12.0) and clastix/kamaji-etcd 0.17.0.
  */
 
 /** By namespace: the StatefulSet, and its headless Service. */
@@ -24,7 +24,7 @@ export function hostOf(namespace: Namespace, pod: string): string {
   return `${pod}.${ETCDS[namespace].service}.${namespace}.svc.cluster.local`;
 }
 
-/** Bitnami's chart sets variables, and has the data in a folder of the volume. */
+/** Returns the etcd of Bitnami's chart, which is configured by environment variables and keeps its data in a subfolder of the volume. */
 export function bitnamiEtcd(
   namespace: Namespace,
   container: { image: string; lifecycle?: object },

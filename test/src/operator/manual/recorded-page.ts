@@ -10,7 +10,7 @@ import {
 } from '../../recipes/documented-commands.ts';
 
 export type Variables = Readonly<Record<string, string>>;
-/** Runs a command, and returns what a terminal shows. Fails unless it ends with 0. */
+/** Runs a command, and returns what a terminal would show. Fails unless the command exits with code 0. */
 export type Shell = (command: string, variables: Variables) => Promise<string>;
 /** Runs the next block of a section, and returns the output of its last command. */
 export type NextBlock = (variables?: Variables) => Promise<string>;

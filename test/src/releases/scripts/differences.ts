@@ -28,7 +28,9 @@ const BACKUPS_INSIDE_RESERVE: Difference['lines'] = {
   'copy --to-storage-provider Local --to-bucket out/copy': { exit: { was: 9, is: 0 } },
 };
 
-/** All that a script notices after an upgrade. Only additions and corrected results belong here: mend any other difference. */
+/**
+ * Every difference that a script can see after an upgrade. List only additions and corrected results here, and fix any other difference.
+ */
 export const DIFFERENCES: readonly Difference[] = [
   {
     changelog: '`restore --all-members` without `--initial-cluster` now restores the members that the backups record',

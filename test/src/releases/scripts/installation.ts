@@ -9,7 +9,7 @@ import type { CommandLine } from './command-lines.ts';
 
 const MIB = 2 ** 20;
 const DISK_BYTES = 2_048 * MIB;
-/** The default reserve is a tenth of the disk. A tight disk is inside it, and still has room for three WAL files of etcd. */
+/** By default, a tenth of the disk is reserved. A `tight` disk has less free space than that, but enough for three etcd WAL files. */
 const FREE_BYTES = { roomy: 600 * MIB, tight: 195 * MIB };
 export type Disk = keyof typeof FREE_BYTES;
 export const DISKS = Object.keys(FREE_BYTES) as Disk[];
@@ -95,7 +95,7 @@ export async function install(main: string) {
       fillDisk(home, FREE_BYTES[room]);
       const inode = databaseInode();
       const { exitCode, stdout, stderr } = await runCli(line.split(' '), { ...options, timeoutMs: WAIT_MS_MAX });
-      // A daemon copies a new full in the background.
+      // Wait for the off-site copy, because a daemon copies a new full snapshot in the background.
       await daemon?.until(async () => (await offsite.countFulls()) === (await first.countFulls()));
       await daemon?.stop();
       const outcome: Outcome = {
@@ -112,7 +112,7 @@ export async function install(main: string) {
   };
 }
 
-/** Leaves fulls at the revisions 4, 6 and 8, the last of them named, and 1 MB in etcd that a defragmentation frees. */
+/** Creates full snapshots at revisions 4, 6 and 8, the last with a name. Also leaves 1 MB in etcd that a defragmentation can free. */
 async function writeHistory(keys: Keys, init: string[], run: (words: string[]) => Promise<unknown>): Promise<void> {
   await keys.putAll([
     ['/config/mode', 'old'],

@@ -17,7 +17,7 @@ export interface ModelMember {
   name: string;
   host: number;
   isLearner: boolean;
-  /** A `hidden` member runs behind a firewall, and only the others reach it. Nothing is known about a `silent` one. */
+  /** A `hidden` member runs behind a firewall, so only the other members can connect to it. The state of a `silent` member is unknown. */
   state: 'runs' | 'lost' | 'hidden' | 'silent';
   /** The hash of its rows. */
   data: number;

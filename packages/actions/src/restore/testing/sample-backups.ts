@@ -33,14 +33,14 @@ export const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d
 export type SampleBackups = Extract<RestoreBackups, { kind: 'repository' }>;
 
 /**
- * Stores `BACKED_UP` as a full and two deltas.
+ * Stores `BACKED_UP` as a full snapshot and two deltas, with one of these variations:
  * - `none`: nothing is stored.
- * - `a gap`: a later delta follows missing ones.
- * - `a loss`: etcd has come back empty, and has the history `z` on timeline 2.
- * - `damaged`: some bytes of the last delta have changed.
- * - `in use`: a daemon on another host still backs the cluster up there, which has the members `m1` to `m3`.
- * - `an alarm`: the full has the alarm CORRUPT.
- * - `encrypted`: so is the newest full, and no key is at hand.
+ * - `a gap`: some deltas are missing before a later delta.
+ * - `a loss`: etcd has restarted empty, and has the history `z` on timeline 2.
+ * - `damaged`: some bytes of the last delta are corrupted.
+ * - `in use`: a daemon on another host still backs up the cluster, which has the members `m1` to `m3`.
+ * - `an alarm`: the full snapshot contains the alarm CORRUPT.
+ * - `encrypted`: the newest full snapshot is encrypted, and no key is available.
  */
 export async function sampleBackups(
   directory: string,

@@ -18,7 +18,7 @@ export async function commandsIn(world: World): Promise<Run> {
   const server = await serveApi(world.api);
   const contexts = [{ name: 'world', context: { cluster: 'world' } }];
   writeFileSync(`${directory}.conf`, JSON.stringify({ contexts, clusters: [{ name: 'world', cluster: { server } }] }));
-  // No command may use the endpoints, which keep a mistake away from etcd's default address.
+  // No command should use `--endpoints`. The flag is set so that a faulty command cannot connect to etcd's default address.
   return runner(world, ['--kubeconfig', `${directory}.conf`, '--context', 'world', '--endpoints', server]);
 }
 

@@ -173,7 +173,7 @@ describe('a whole repository', () => {
     fixture = one;
     const ofOther = (options: Partial<CopyOptions> = {}): Promise<CopyReport> =>
       copy({ source: two.source, target: one.target, ...options });
-    // The first copy ends before it has stored a full.
+    // The first copy fails before it has stored a full snapshot.
     await expect(copy({ target: failingAfter(one.target, 1), parallel: 1 })).rejects.toMatchObject({
       code: 'STORE_UNREACHABLE',
     });
@@ -554,7 +554,10 @@ describe('for any repository, interrupted at any point', () => {
   });
 });
 
-/** No manifest without data, no delta but a rival before its full, and nothing restorable that the source cannot restore. */
+/**
+ * Checks a partial copy. Every manifest has its data. Every delta has its full snapshot, unless it overlaps another delta in the source.
+ * The copy can restore nothing that the source cannot restore.
+ */
 function assertSound(target: Inventory, source: Inventory): void {
   expect(target.damaged).toEqual([]);
   expect(target.incomplete.filter(({ missing }) => missing === 'data')).toEqual([]);

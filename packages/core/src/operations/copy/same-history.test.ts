@@ -23,7 +23,7 @@ interface Begun {
   last?: Operation[];
 }
 
-/** Returns a repository that was begun with one full, and so has a timeline record of its own. */
+/** Returns a repository that was started with one full snapshot, and therefore has its own timeline record. */
 async function begin(folder: string, atMs: number, begun: Begun): Promise<TestRepository> {
   const { revision, divergesAt = Infinity, keepsAfter = 0, capturedBy, clusterId = '1' } = begun;
   const puts = Array.from({ length: revision - 1 }, (_, at) => [

@@ -52,7 +52,7 @@ test.for(versions.filter((_, at) => at === 0 || at === versions.length - 1))(
     const [ours, theirs] = [await AuthStore.read(found).encode(), await AuthStore.read(sound).encode()];
     expect([ours.auth, ours.authRoles]).toEqual([theirs.auth, theirs.authRoles]);
     if (!version.startsWith('3.4')) return expect(ours.authUsers).toEqual(theirs.authUsers);
-    // Each hash has a new salt, so only etcd can tell whether it is right.
+    // Each hash has a new salt, so hashes cannot be compared, and only etcd can verify them.
     writeFileSync(db, readFileSync(state!.path).subarray(0, -32));
     await etcd.restart();
     expect(await etcd.etcdctl('--user=app:first', 'get', 'own/1', '--print-value-only')).toContain('allowed');

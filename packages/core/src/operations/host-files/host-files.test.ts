@@ -109,7 +109,7 @@ test('files that change while they are read are read again, until they are at re
   const renewing = (async () => {
     for (let index = 1; !over.signal.aborted; index++) await renew(String(index));
   })();
-  // On a busy machine the writer may stand still while one call reads.
+  // On a busy machine, the writer may be stalled for the whole of one read.
   let refusal: unknown;
   for (let call = 0; call < 50 && refusal === undefined; call++) {
     try {

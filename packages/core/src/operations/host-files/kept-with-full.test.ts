@@ -103,7 +103,7 @@ test('they are removed with their full, neither earlier nor later', async () => 
   for (const full of await fulls()) await put(full, 'cp1');
   expect(await collect(2)).toHaveLength(1);
   expect(await sets()).toEqual(['20 cp1', '30 cp1']);
-  // An older version removes the full alone; its files are then foreign to it.
+  // An older version deletes only the full snapshot, because it does not recognise the host files that belong to the snapshot.
   const [oldest] = await fulls();
   await store.delete([`${oldest!.key}.json`]);
   expect((await readInventory(store, SAMPLE_CLUSTER)).strayHostFiles).toBeUndefined();

@@ -317,7 +317,7 @@ test('imports continue in their timelines, whatever the other tool has removed m
   // A history that begins below it comes from a cluster that was reset.
   await tool.store.delete((await foreign(tool)).objects.map(({ key }) => key));
   tool.full(`prod/v2/Full-00000000-00000012-${NOW_S + 50}`, upTo(LONG, 12));
-  // Two fulls of the same revision and second.
+  // Two full snapshots with the same revision, taken in the same second.
   tool.full(`prod/v2/Full-00000000-00000012-${NOW_S + 50}.gz`, upTo(LONG, 12), (bytes) => gzipSync(bytes));
   expect(await importAll()).toMatchObject({ fulls: 2 });
   expect(await ranges()).toEqual([

@@ -45,7 +45,7 @@ const rows = rowsOfHistory(
   }),
 );
 
-/** Two fulls and a delta between them, all up to revision 20. Returns the key of the newer full. */
+/** Adds two full snapshots and a delta between them, up to revision 20. Returns the key of the newer snapshot. */
 async function addLargeRows(repository: TestRepository): Promise<string> {
   // Few rows a page, so that a damaged one is in a page of its own.
   const large = rowsOfHistory(Array.from({ length: 19 }, (_, index) => [{ key: `k${index + 2}`, valueBytes: 1_500 }]));

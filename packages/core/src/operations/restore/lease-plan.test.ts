@@ -60,7 +60,7 @@ describe('planLeases', () => {
     const expected = { ttls: [[7n, 5_000]], kept: 1, fromDeltas: 0, unknown: [] };
     expect(plan({ base, fullRevision: 50, records: before })).toEqual(expected);
     expect(plan({ base, fullRevision: 50, records: before.slice(0, 1) })).toEqual(expected);
-    // Records from after the full count as usual; one from before it is better than none.
+    // Lease records from after the full snapshot are used as usual. An earlier record is used only if there is no other.
     expect(plan({ base, fullRevision: 50, records: [...before, record(7n, 60, 'gone')] }).ttls).toEqual([]);
     expect(plan({ base, fullRevision: 50, records: before, referenced: new Map([[8n, 70]]) }).ttls).toEqual([
       [7n, 5_000],
@@ -94,7 +94,7 @@ describe('planLeases', () => {
 test('the index does not grow with leases that ended before the compaction', () => {
   const base = new Map([[1n, 30]]);
   const leaseIndex = new LeaseIndex({ revision: 1e6, fullRevision: 1, ofFull: base });
-  // Lease 1 is in the full and ends; 2 ends and is granted again; 3 stays.
+  // Lease 1 is in the full snapshot and ends. Lease 2 ends and is granted again. Lease 3 remains.
   leaseIndex.add([record(1n, 2, 'gone'), record(2n, 2, 'gone'), record(2n, 3, 'ttl', 20), record(3n, 3, 'ttl', 40)]);
   let sizeMax = 0;
   for (let at = 10; at < 100_000; at++) {

@@ -120,7 +120,7 @@ describe('planSafeBump', () => {
       const fulls = [withManifest(late, manifest)];
       const inventory = { ...seen, timelines: [{ ...seen.timelines[0]!, fulls }] };
       expect(planSafeBump(inventory, { revision: 20, nowMs }), JSON.stringify(manifest)).toEqual(before);
-      // Without its deltas, or with an unreadable manifest, the full does not count as newer.
+      // Without its deltas, or with an unreadable manifest, the full snapshot does not count as newer.
       const alone = planSafeBump(
         { ...inventory, timelines: [{ timeline: 1, fulls, deltas: [] }] },
         { revision: 20, nowMs },

@@ -24,7 +24,7 @@ let folder = '';
 let stores = 0;
 let store: LocalStore;
 
-/** Stores four fulls, each with a history of five revisions, and contiguous deltas. */
+/** Stores four full snapshots, each with a history of five revisions, and contiguous deltas. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'collection-'));
   const filled = new LocalStore(join(folder, 'filled'));
@@ -122,7 +122,7 @@ describe('removal in two phases', () => {
     const provedAt = (minutes: number) => ({ provedAt: new Date(minute(minutes)).toISOString() });
     const full = (revision: number) => ({ revision, createdAtMs: minute(revision) });
     const equal = { compactRevision: -1, expected: 7, found: 7, outcome: 'equal' } as const;
-    // Full 10: a witness within its chain. Full 20, later: compared only with a derived full.
+    // Snapshot 10 is verified against a recorded etcd hash within its chain. Snapshot 20 is later compared only with a derived snapshot.
     await writeProof(
       store,
       sampleChain({ revision: 10, ...provedAt(100), comparisons: [{ with: 'witness', revision: 15, ...equal }] }),
@@ -150,7 +150,7 @@ describe('removal in two phases', () => {
     expect(open).toMatchObject({ full: { revision: 30 }, warnings: [] });
     const doomed = planRestore(inventory, { kind: 'revision', revision: 18 });
     expect(doomed.warnings.join()).toContain('marked for removal');
-    // Mark everything but the last full by hand: the same revision then comes from that full.
+    // Mark everything except the last full snapshot for deletion. The same revision is then restored from that snapshot.
     const marks = inventory.retention!.marks[0]!;
     const full = inventory.timelines[0]!.fulls[2]!.key;
     const keys = [...marks.record.keys, full.slice('prod/'.length)];

@@ -7,7 +7,9 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const NOW_MS = Date.parse('2026-11-20T11:17:43.210Z');
 
-/** Ages in days of the fulls left after this many days, with a full every `everyMs` and an hourly collection. */
+/**
+ * Returns the ages in days of the full snapshots that remain after `days`, with a snapshot every `everyMs` and hourly garbage collection.
+ */
 function lived(keeps: typeof exponentialKeeps, { days, everyMs }: { days: number; everyMs: number }): number[] {
   let times: number[] = [];
   const endMs = NOW_MS;
@@ -48,7 +50,8 @@ test('a whole history at once: hours of today, seven days, five weeks', () => {
   const ages = [...exponentialKeeps(times, NOW_MS)].map((index) => (NOW_MS - times[index]!) / DAY_MS);
   expect(ages.filter((age) => age <= 11.3 / 24)).toHaveLength(12);
   expect(ages.filter((age) => age > 0.5 && age < 8)).toHaveLength(7);
-  // The last fulls of the weeks that end yesterday, the newest of which is among the seven days; and those of calendar weeks.
+  // The last snapshot of each week is kept, both for weeks counted back from yesterday and for calendar weeks. The newest snapshot of the
+  // first kind is already among the seven daily snapshots.
   expect(ages.filter((age) => age >= 8)).toHaveLength(3 + 4);
   expect(Math.max(...ages)).toBeLessThan(36);
 });

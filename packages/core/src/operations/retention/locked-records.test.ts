@@ -20,7 +20,7 @@ import { retentionPolicyOf } from './policy.ts';
 
 const DAY_MS = 86_400_000;
 
-/** A container of Azure as its page in the manual advises, with locks of 10 days and fulls at the revisions 10 and 30. */
+/** Creates an Azure container as the manual recommends, with 10-day locks and full snapshots at revisions 10 and 30. */
 async function lockedContainer() {
   let nowMs = SAMPLE_START_MS;
   const now = (): number => nowMs;

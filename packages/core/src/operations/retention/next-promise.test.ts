@@ -14,7 +14,9 @@ const NOW_MS = minute(40);
 const ALL = { keepLast: 9 };
 const lastMinutes = (minutes: number, keepLast = 1): Rules => ({ keepLast, pointInTimeWindowMs: minutes * 60_000 });
 
-/** Revision n is written in minute n. Each full has no history, and a delta has the ten revisions up to its number. */
+/**
+ * Builds an inventory in which revision n is written in minute n. Full snapshots have no history. Delta n has the ten revisions up to n.
+ */
 function repository(fulls: number[], deltas: number[], earlier?: Inventory): Inventory {
   const inventory = inventoryOf(
     fulls.map((revision) => ({ revision, compact: revision })),
@@ -75,7 +77,7 @@ test('a pin is promised until it expires', () => {
   expect([NOW_MS + 1, NOW_MS].map((untilMs) => gapsOf(withPin(untilMs)))).toEqual(['5-5', '']);
 });
 
-/** The deltas end at `end`, and the next full is at a revision that looks like a safe bump. */
+/** Builds an inventory whose deltas end at `end`, and whose next full snapshot is at a revision that looks like a safe revision bump. */
 function jumped(manifest: Partial<FullManifest>, { end = 20, to = 6_540_000 } = {}): Inventory {
   const fulls = [{ revision: 10 }, { revision: to, compact: to, createdAtMs: minute(30), manifest }];
   return inventoryOf(fulls, [{ first: 11, last: end }]);

@@ -24,7 +24,7 @@ test.for([
 });
 
 interface Scene {
-  /** The full of the cutoff's revision, 20. */
+  /** The full snapshot at revision 20, which is the cutoff. */
   own?: Partial<SampleFull>;
   later?: SampleFull;
   cutoff?: Partial<Cutoff>;

@@ -33,7 +33,7 @@ function after(inventory: Inventory, removed: RetentionPlan['remove']): Inventor
   return without(inventory, new Set(removed.flatMap(({ keys }) => keys)));
 }
 
-/** The restorable revisions of a timeline, counted one by one; from one full, or from all. */
+/** Returns every revision of a timeline that can be restored from the given full snapshots and deltas. */
 function restorable({ fulls, deltas }: Pick<TimelineInventory, 'fulls' | 'deltas'>): Set<number> {
   const captured = new Set<number>();
   for (const { first, last } of deltas) for (let one = first; one <= last; one++) captured.add(one);
@@ -49,7 +49,7 @@ function restorableFrom(timeline: TimelineInventory, full: FullEntry, withDeltas
   return restorable({ fulls: [full], deltas: withDeltas ? timeline.deltas : [] });
 }
 
-/** Ages are counted up to the newest backup: the newest full, or a delta after it. */
+/** Returns the time from which ages are measured: that of the newest full snapshot, or of a later delta. */
 function agingMs(inventory: Inventory): number {
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (newest === undefined) return NOW_MS;
@@ -65,7 +65,7 @@ function countedFulls({ timelines }: Inventory): FullEntry[] {
   return timelines.flatMap(({ fulls }) => fulls).filter(({ manifest }) => manifest.interim !== true);
 }
 
-/** The fulls that a rule keeps, computed independently of the planner. */
+/** Returns the full snapshots that a rule keeps, computed independently of the planner. */
 function wantedBy(rule: RetentionRule, inventory: Inventory): FullEntry[] {
   const all = countedFulls(inventory);
   const past = all.filter((full) => stateMs(full) <= NOW_MS);
@@ -165,7 +165,7 @@ function insideWindow(timeline: TimelineInventory, startMs: number): number[] {
   );
 }
 
-/** Every moment in the window, as `restore --time` interprets it. */
+/** Returns every point in time in the retention window, as `restore --time` resolves it. */
 function momentsInside(inventory: Inventory, policy: RetentionPolicy): { timeline: number; revision: number }[] {
   const endMs = agingMs(inventory);
   const startMs = endMs - policy.windowMs;
@@ -180,7 +180,7 @@ function momentsInside(inventory: Inventory, policy: RetentionPolicy): { timelin
   return asked.flatMap((timeMs) => resolve(inventory, timeMs) ?? []);
 }
 
-/** The state that a moment means. `whole`: the inventory before any removal; a merged delta has the times of its inputs. */
+/** Resolves a point in time to a state. `whole` is the inventory before any deletion. A merged delta keeps the times of its inputs. */
 function resolve(
   inventory: Inventory,
   timeMs: number,
@@ -202,7 +202,7 @@ function resolve(
   }
 }
 
-// Without the bias to small values, most histories have several fulls and gaps.
+// Without the bias towards small values, most histories have several full snapshots and gaps.
 const scenario = fc.noBias(
   fc.record({
     inventory: retentionHistory,
@@ -210,7 +210,7 @@ const scenario = fc.noBias(
     held: retentionHeld,
     /** Position of a crash. */
     cut: fc.double({ min: 0, max: 1, noNaN: true }),
-    /** The removals of one run: others are held, refused or not due. */
+    /** Selects the deletions that one run performs. The others are pending, rejected or not yet due. */
     some: fc.infiniteStream(fc.boolean()),
   }),
 );

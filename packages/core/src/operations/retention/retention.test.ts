@@ -23,7 +23,7 @@ const names = (decisions: RetentionPlan['keep']): string[] =>
       `${keys.map((key) => key.split('/').at(-1)!.replaceAll(/0{4,}/g, '')).join(' + ')}: ${reason}`,
   );
 
-/** The times of the fulls that a policy keeps of these, as `11-20T06:00`. */
+/** Given the times of full snapshots, returns those that a policy keeps, in the form `11-20T06:00`. */
 function keptTimes(times: readonly string[], now: string, settings: Partial<PolicySettings>): string[] {
   const fulls = times.map((time, index): SampleFull => ({
     revision: index + 1,
@@ -138,7 +138,7 @@ test('an hour that clocks show twice counts as two; one that they skip does not 
 test('keeps every moment inside the window, and only fulls outside it', () => {
   const hours = Array.from({ length: 48 }, (_, hour) => hour);
   const start = minute(0);
-  // A full every hour, a delta every half hour.
+  // There is a full snapshot every hour, and a delta every half hour.
   const inventory = inventoryOf(
     hours.map((hour) => ({ revision: hour * 10 + 1, compact: hour * 10 + 1, createdAtMs: start + hour * HOUR_MS })),
     hours.flatMap((hour) => [
@@ -150,7 +150,7 @@ test('keeps every moment inside the window, and only fulls outside it', () => {
   const settings = { keepDaily: 5, pointInTimeWindowMs: 8 * HOUR_MS };
   const plan = planRetention(inventory, policy(settings), { ...OPTIONS, nowMs });
   const { lost, left } = lossesOf(inventory, plan.remove);
-  // The last full of each day, and everything from the state eight hours ago on.
+  // Retention keeps the last full snapshot of each day, and every revision since the state of eight hours ago.
   expect(left.map(({ from, to }) => [from, to])).toEqual([
     [171, 171],
     [401, 481],
@@ -160,7 +160,7 @@ test('keeps every moment inside the window, and only fulls outside it', () => {
     [172, 400],
   ]);
   expect(lost[0]!.fromTimeMs).toBe(start);
-  // If chains are kept, nothing after the oldest full is removed.
+  // If whole chains are kept, nothing after the oldest full snapshot is deleted.
   const chains = planRetention(inventory, policy({ ...settings, deltaRetention: 'with-base' }), { ...OPTIONS, nowMs });
   expect(lossesOf(inventory, chains.remove).left.map(({ from, to }) => [from, to])).toEqual([[171, 481]]);
 });
@@ -305,7 +305,7 @@ test('deltas after the last full of an ended timeline are removed with that full
     planRetention(inventory, policy({ maxBackups }), OPTIONS)
       .remove.filter(({ kind }) => kind === 'delta')
       .map(({ keys }) => keys[0]!.split('/').at(-1)!.slice(18, 20));
-  // Without a newer timeline that has a full, this one may continue.
+  // This timeline may still continue, because no newer timeline has a full snapshot.
   expect(removed(1)).toEqual([]);
   const [next] = inventoryOf([{ revision: 15 }], []).timelines;
   inventory.timelines.push({ ...next!, timeline: 2, fulls: [{ ...next!.fulls[0]!, timeline: 2, key: 'prod/t2' }] });

@@ -40,7 +40,7 @@ const days = (count: number, keys = 100): number[] => Array.from({ length: count
 test('of the pins that forks left, the newest ten and the younger ones stay', () => {
   expect(supersededPins(forked(days(10)))).toEqual([]);
   expect(supersededPins(forked(days(30)))).toEqual([]);
-  // The newest full is of day 40.
+  // The newest full snapshot is from day 40.
   expect(supersededPins(forked(days(40))).toSorted()).toEqual(Array.from({ length: 10 }, (_, index) => `pin-${index}`));
 });
 

@@ -22,7 +22,7 @@ interface ChainModel {
   /** Last revision of the base full. */
   baseEnd: number;
   baseCompact?: number;
-  /** Compact revision of the full at the end. */
+  /** The compact revision of the full snapshot at the end of the chain. */
   nextCompact?: number;
 }
 

@@ -196,7 +196,7 @@ test('continues for each full where the last edge was settled, and records it in
   const deltas = cut(told.rows, 5);
   expect(await proveAt(2, 1)).toMatchObject({ verdict: 'open' });
   for (const part of deltas.slice(0, 4)) await repository.addDelta(part);
-  // No delta has the last rows of the full yet.
+  // The last rows of the full snapshot are not in any delta yet.
   expect(await proveAt(24, 2)).toMatchObject({ verdict: 'ok', from: 3, to: 21 });
   for (const part of deltas.slice(4)) await repository.addDelta(part);
   const failed = await proveAt(41, 3);
@@ -251,7 +251,7 @@ test('spans: what deltas contain up to S, after what is settled or the previous 
     { from: 26, to: 30 },
     { from: 41, to: 50 },
   ]);
-  // A full derived from these deltas does not end the span.
+  // A full snapshot that was derived from these deltas does not end the checked range.
   expect(span(0, 'compact')).toEqual([
     { from: 11, to: 30 },
     { from: 41, to: 50 },

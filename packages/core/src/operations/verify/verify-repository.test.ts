@@ -30,7 +30,7 @@ let repository: TestRepository;
 let fulls: string[];
 let deltas: string[];
 
-/** Fulls at 21 and 41, deltas of 10 revisions up to 61. */
+/** Stores full snapshots at revisions 21 and 41, and deltas of 10 revisions each up to revision 61. */
 async function build(told = ROWS, held = ROWS): Promise<void> {
   repository = new TestRepository(scratch.file());
   fulls = [];
@@ -156,7 +156,7 @@ describe('derived fulls', () => {
     }
     expect(await proofsOf({ scope: { kind: 'snapshot', key: second! } })).toMatchObject([{ verdict: 'open' }]);
     expect(await proofsOf({ scope: { kind: 'revision', revision: 61 } })).toMatchObject([{ verdict: 'open' }]);
-    // A witness inside the chain is the last evidence from the cluster: the chain is proven up to there, and no further.
+    // The last evidence from the cluster is a hash recorded inside the chain, so the chain is verified only up to that revision.
     await witness(51);
     const proofs = await proofsOf({ scope: { kind: 'all' } });
     expect(proofs.find(({ full }) => full === second)).toMatchObject({ verdict: 'ok', provenTo: 51, equal: [51] });
@@ -356,7 +356,7 @@ describe('deltas that contain the same revisions', () => {
   test.each(LIES.filter((lie) => lie !== 'a row less'))(
     'with %s in one of them: found by reading, at the first revision',
     async (lie) => {
-      // No full ends within the second delta, and no footer has a digest of revision 54 or 57.
+      // No full snapshot ends within the second delta, and no footer has a digest of revision 54 or 57.
       const rows = tell(
         lieAt(57),
         lie,

@@ -21,7 +21,10 @@ const DAY_MS = 86_400_000;
 const day = (days: number): number => SAMPLE_START_MS - 6 * 3_600_000 + days * DAY_MS;
 const daysOf = (timeMs: number | undefined): number | undefined => timeMs && (timeMs - day(0)) / DAY_MS;
 
-/** Locks last 10 days. Fulls at revision 10 (day 0.5) and 35 (day 6.5); deltas up to 20, 30, 40 and 50 on the days 2.5 to 8.5. */
+/**
+ * Creates a repository with 10-day locks. Full snapshots are at revisions 10 (day 0.5) and 35 (day 6.5). Deltas end at revisions 20, 30, 40
+ * and 50, on days 2.5 to 8.5.
+ */
 async function repository() {
   const bucket = new MemoryVersions('marker', day(0.5));
   bucket.facts.objectLock = { enabled: true, defaultMode: 'compliance', defaultDays: 10 };

@@ -15,7 +15,7 @@ import { findHiddenNewer, type HiddenNewer } from './find-hidden-newer.ts';
 
 const NONE = { kind: 'none' };
 
-/** Fulls at 10 and 25, and deltas from 11 to 50. Each object is stored in the minute of its last revision. */
+/** Stores full snapshots at revisions 10 and 25, and deltas from 11 to 50. An object that ends at revision n is stored in minute n. */
 async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker') {
   const bucket = new MemoryVersions(deletions, minute(0));
   const { store } = bucket;

@@ -419,7 +419,7 @@ test('plans with 10,000 objects without comparing each with every other', () => 
   expect(planRestore(inventory, { kind: 'latest' }).revision).toBe(95_000);
   expect(planRestore(inventory, { kind: 'revision', revision: 50_000 }).deltas.length).toBeLessThan(20);
   expect(planRestore(inventory, { kind: 'time', timeMs: minute(70_000) }).revision).toBeGreaterThan(69_000);
-  // Proves that accesses are counted. Comparing each full with each delta, or each delta with each other, would take millions.
+  // Check that reads are really counted. Comparing every full snapshot or delta with every delta would take millions of reads.
   expect(reads).toBeGreaterThan(10_000);
   expect(reads).toBeLessThan(1_000_000);
 });

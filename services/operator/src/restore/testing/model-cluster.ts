@@ -23,8 +23,8 @@ interface Job {
 }
 
 /**
- * A namespace with a StatefulSet of etcd and a task that restores it. Nothing happens by itself: a test says which pod or Job ends next.
- * Each request of the operator is held against what has really happened so far, and `violations` names those that came too early.
+ * A model of a namespace with an etcd StatefulSet and a task that restores it. Nothing happens by itself: the test decides which pod or Job
+ * ends next. Each request of the operator is checked against the model's state, and `violations` lists the requests that came too early.
  */
 export class ModelCluster {
   readonly violations: string[] = [];
@@ -163,7 +163,10 @@ export class ModelCluster {
     this.#isProbeExcused = true;
   }
 
-  /** In order, the controller gets no further than one pod, because no member is ready without a quorum. */
+  /**
+   * Runs the StatefulSet controller once. Unless pods are managed in parallel, it handles only one pod, because no member is ready without
+   * a quorum.
+   */
   runController(): void {
     const { metadata, spec } = this.set;
     this.set.status = { observedGeneration: metadata.generation! };

@@ -60,7 +60,7 @@ export class LiveStore implements AsyncDisposable {
     return this.#revision('lease/revoke', { ID: lease });
   }
 
-  /** By id; etcd's own order is by the time that remains, which a restart changes. */
+  /** Returns the leases sorted by id. etcd sorts them by remaining time, which a restart changes. */
   async leases(): Promise<bigint[]> {
     const answer = await this.#call<{ leases?: { ID: string }[] }>('lease/leases', {});
     return (answer.leases ?? []).map(({ ID }) => BigInt(ID)).toSorted((left, right) => Number(left - right));

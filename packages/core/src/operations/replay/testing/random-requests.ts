@@ -19,7 +19,9 @@ type Request = [path: string, body: object];
 const KEYS = ['a', 'a/1', 'a/2', 'ab', 'b', 'b/1', 'c'];
 const USERS = ['root', 'app'];
 const ROUND_REQUESTS = 50;
-/** A role with many permissions on few keys. Its user sends no requests, so a doubt about it leaves all else to be compared. */
+/**
+ * A role with many permissions on few keys. Its user sends no requests, so a warning about this role does not prevent other comparisons.
+ */
 const CROWDED = 'crowded';
 /** Each kind of comparison, of a key with the version 1 and of a missing one. Random requests seldom make a branch depend on just one. */
 const EVERY_COMPARISON = ['compared', 'missing'].flatMap((key) =>
@@ -263,8 +265,9 @@ class RandomClient {
   }
 
   /**
-   * A transaction deletes no open range: etcd panics if it then keeps the value of such a key. A range ends before it begins only at the
-   * first two permissions. At later ones, etcd allows it or not by the shape of its interval tree, so a replay reports a doubt.
+   * Returns a random key range. Transactions never delete an open-ended range, because etcd panics if it then keeps the value of such a
+   * key. A range that ends before it begins is used only for the first two permissions. For later permissions, etcd accepts or rejects it
+   * depending on the shape of its interval tree, so a replay would report a warning.
    */
   #range(farEnd = 'd'): object {
     const key = this.#pick(...KEYS);

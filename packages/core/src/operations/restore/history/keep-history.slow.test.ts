@@ -32,7 +32,7 @@ function remote(store: ObjectStore): ObjectStore {
   });
 }
 
-/** 20 MB of changes to 1 MB of keys; the full has 6 MB. */
+/** A history of 20 MB of changes to 1 MB of keys. The full snapshot is 6 MB. */
 const busy = rewrites();
 const BUSY = { fullRevision: 301 };
 

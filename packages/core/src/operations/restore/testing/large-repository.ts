@@ -14,7 +14,7 @@ export interface LargeRepository {
   fullRevision: number;
 }
 
-/** A full that is large enough for threads to read it, and a delta. Both end with small rows, which share pages. */
+/** Creates a delta, and a full snapshot that is large enough to be read by worker threads. Both end with small rows that share pages. */
 export async function largeRepository(scratch: Scratch): Promise<LargeRepository> {
   const sizes = (large: number): number[] => [...Array.from({ length: large }, () => VALUE_BYTES), 1, 2, 3, 4];
   const ofFull = sizes(BESIDE_BYTES_MIN / VALUE_BYTES);

@@ -48,7 +48,7 @@ export class TestRepository {
       cause?: string;
       /** Record the CRC-32 of runs of this size, too. */
       runBytes?: number;
-      /** Marks it as a full of a version that records facts. */
+      /** Marks the full snapshot as written by a version of etcd-ops that stores `facts` records. */
       member?: FullManifest['member'];
       /** Further fields of its manifest. */
       manifest?: Partial<FullManifest>;

@@ -3,9 +3,9 @@ const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 
 /**
- * For tests: what one run of etcd-backup-restore's garbage collector keeps with its policy `Exponential`. Goes from the newest full to the
- * oldest and compares each with the next newer one, as its `RunGarbageCollector` does (debd95b, July 2026).
- * @param timesMs ascending; that collector has a resolution of one second.
+ * Returns the full snapshots that one run of etcd-backup-restore's garbage collector keeps with the policy `Exponential`. Like that tool's
+ * `RunGarbageCollector` (debd95b, July 2026), it goes from the newest snapshot to the oldest, and compares each with the next newer one.
+ * @param timesMs the snapshot times in ascending order. That garbage collector has a resolution of one second.
  */
 export function gardenerKeeps(timesMs: readonly number[], nowMs: number): Set<number> {
   const kept = new Set<number>();

@@ -167,7 +167,7 @@ export const retentionPolicy: fc.Arbitrary<RetentionPolicy> = fc.record({
   timeZone: fc.constant('UTC'),
 });
 
-/** Pins, proofs and locks by index: the history determines which objects they refer to. */
+/** Generates pins, verification records and locks as indexes. The generated history determines which objects they refer to. */
 export const retentionHeld = fc.record({
   proven: fc.array(fc.nat(12), { maxLength: 2 }),
   pins: fc.array(fc.record({ full: fc.nat(12), above: fc.integer({ min: -4, max: 8 }), isFullGone: fc.boolean() }), {
