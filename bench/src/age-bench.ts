@@ -1,6 +1,6 @@
 /**
- * Encryption and decryption in age's format: the bare cipher, our stages in memory, our stages from file to file, and the `age` tool from file to file
- * where it is installed (.tools/deb). In each round they take turns, each in a separate process.
+ * Measures encryption and decryption in the age format. It compares the bare cipher, our pipeline in memory, our pipeline from file to
+ * file, and the `age` tool if it is installed (.tools/deb). Each round runs them one after another, each in a separate process.
  *
  *     node bench/src/age-bench.ts [--megabytes 1000] [--rounds 3] [--scratch /dev/shm]
  */

@@ -1,6 +1,6 @@
 /**
  * Runs each command, with an empty cache, on aged repositories in a distant bucket. It reports time, sequential round trips, requests and
- * bytes, with the minimum that the format allows in brackets. Round trips are counted in a run of their own, in lockstep.
+ * bytes, with the minimum that the format allows in brackets. Round trips are counted in a separate run, in lockstep.
  *
  *     node bench/src/aged-bench.ts [--ages week,year] [--jobs restore,get] [--rounds 3] [--latency-ms 80] [--mb-per-second 10]
  *                                  [--released ../etcd-ops-0.6] [--trace]

@@ -1,5 +1,5 @@
 /**
- * Measures `etcd-ops at` beside `etcd-ops get` and a real API server with the same data:
+ * Compares `etcd-ops at` with `etcd-ops get` and with a real API server that has the same data:
  *
  *     node bench/src/at-bench.ts [--runs 5] [--objects 150000]
  *
@@ -20,10 +20,10 @@ const { values } = parseArgs({
 const [runs, namespaces] = [Number(values.runs), Math.ceil(Number(values.objects) / 150)];
 const PER_NAMESPACE = { pods: 50, configmaps: 100 };
 const LISTS = 15;
-/** Names of equal length can be replaced inside protobuf. */
+/** Returns a name of fixed length, so that it can be replaced inside protobuf without re-encoding. */
 const named = (prefix: string, number: number): string => `${prefix}-${String(number).padStart(5, '0')}`;
 const [FIRST_NAMESPACE, FIRST_NAME] = [named('team', 0), named('item', 0)];
-/** Prints the milliseconds of kubectl for each namespace. The first list also pays for discovery. */
+/** Prints how many milliseconds kubectl takes for each namespace. The first time also includes API discovery. */
 const LIST_SCRIPT = `for namespace; do
   begin=$(date +%s%N); kubectl get pods -n "$namespace" | grep -q item-00049 || exit 1; echo $((($(date +%s%N) - begin) / 1000000))
 done`;
@@ -84,7 +84,7 @@ async function measureLists(): Promise<void> {
     const listMs = median(run.stdout.trim().split('\n').slice(1).map(Number));
     console.log(`${name}: ${listMs} ms for each list; ${Math.round(run.cpuMs)} ms of CPU for all, with kubectl`);
   };
-  // In turns, so that other load affects both alike.
+  // Alternate the runs, so that other load affects both equally.
   for (let run = 0; run < 2; run++) {
     report('API server (its own CPU time is not counted)', await timedRun(lists, { ...env, KUBECONFIG: kubeconfig }));
     report('at (its start is counted)', await timedRun([program, 'at', ...cached, '--', ...lists], env));

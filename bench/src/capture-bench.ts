@@ -150,7 +150,7 @@ async function compareCatchUp(behind: number): Promise<void> {
   const plain = await plainCatchUp(stage, behind, PLAIN_MS_MAX);
   say(`plain watch, ${behind} behind: ${plain.seconds.toFixed(2)} s, ${plain.outcome}`);
   sayWriters('a plain watch catches up', plain.writers);
-  // A percentile depends on the length of its period, so ours is filled up with undisturbed writes until both have as many.
+  // A percentile depends on the number of samples, so pad our run with undisturbed writes until both runs have the same number.
   const count = plain.writers.latenciesMs.length - own.latenciesMs.length;
   if (count <= 0) return;
   const rest = await load(endpoints, { count, perSecond: 500, writers: 64 });

@@ -133,7 +133,7 @@ export class CaptureStage implements AsyncDisposable {
     );
   }
 
-  /** Stores the events waiting in the stream. */
+  /** Uploads the events in the stream as a delta. */
   async cut(): Promise<void> {
     const { lastSequence } = await streamFacts(this.bus, CLUSTER);
     if (lastSequence === 0) return;

@@ -3,8 +3,8 @@
  *
  *     node bench/src/cloud-bench.ts [--megabytes 200] [--runs 5]
  *
- * The budget is 1.2 times the library's time. Contestants take turns, each in a process of its own. Needs GNU time, and the emulators that
- * `ETCD_OPS_TEST_BUILD=1 bin/test cloud-emulators` fetches.
+ * The target is at most 1.2 times the library's time. The compared programs run alternately, each in a separate process. Needs GNU time,
+ * and the emulators that `ETCD_OPS_TEST_BUILD=1 bin/test cloud-emulators` fetches.
  */
 import { randomBytes } from 'node:crypto';
 import { appendFile } from 'node:fs/promises';

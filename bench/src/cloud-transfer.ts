@@ -41,7 +41,7 @@ async function azure(): Promise<Transfers> {
   const { BlockBlobClient, newPipeline, StorageSharedKeyCredential } = await import('@azure/storage-blob');
   const value = (name: string): string => readFileSync(join(spec.credentials!.directory!, name), 'utf8');
   const requests = newPipeline(new StorageSharedKeyCredential(value('storageAccount'), value('storageKey')));
-  // Azurite refuses the newest version of the service.
+  // Azurite rejects the newest API version of the service.
   requests.factories.push({
     create: (next) => ({
       async sendRequest(request) {
@@ -63,7 +63,7 @@ async function google(): Promise<Transfers> {
     import('@google-cloud/storage'),
     import('google-auth-library'),
   ]);
-  // With a token of its own, the library asks no metadata server.
+  // Supply a token, so that the library does not query a metadata server.
   const authClient = new OAuth2Client({
     credentials: { access_token: 'unused', expiry_date: Date.now() + 86_400_000 },
   });

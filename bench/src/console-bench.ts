@@ -33,7 +33,7 @@ const { values } = parseArgs({
   options: {
     clusters: { type: 'string', default: '1000' },
     readers: { type: 'string', default: '50' },
-    /** Of each run. */
+    /** The duration of each run. */
     seconds: { type: 'string', default: '15' },
     runs: { type: 'string', default: '5' },
     live: { type: 'boolean', default: false },
@@ -46,7 +46,7 @@ const SHAPE = { name: 'console', fullRows: 30_000, valueBytes: 1_000, keys: 10_0
 const NO_DELTAS = { deltas: 0, deltaRows: 0, deltaValueBytes: 0 };
 const WRITE_PAUSE_MS = 50;
 const IDLE_MS = 15_000;
-/** Restorers keep a listing for 2 s. */
+/** A pause that outlasts the 2 s for which the restorer service caches a listing. */
 const LISTING_PAUSE_MS = 2_200;
 
 const stop = new AbortController();
@@ -74,7 +74,7 @@ await writeFile(dir.file('access.yaml'), `listen: 127.0.0.1:${consolePort}\n`);
 const { process: restorer } = opened.use(
   await start('restorer', ['service', 'restorer'], { ETCD_OPS_HTTP_PORT: String(restorerPort) }),
 );
-// `ui` ends at once where no restorer answers.
+// Wait for the restorer service, because `ui` exits immediately if no restorer responds.
 await untilAnswered(`http://127.0.0.1:${restorerPort}/readyz`, restorer);
 const { process: gateway } = opened.use(await startGateway());
 await untilAnswered(`${address}/api/v1/session`, gateway);
@@ -201,7 +201,7 @@ async function measurePage(what: string): Promise<void> {
   await say(`  ${what.padEnd(14)} | ${await describeLoads(browser, list, Number(values.runs))}`);
 }
 
-/** The first reader of `ui` after a pause also waits for this: all states are read from NATS again. */
+/** Measures reading all cluster states from NATS. The first reader of `ui` after a pause has to wait for this. */
 async function measureListing(): Promise<void> {
   const times: number[] = [];
   for (let run = 0; run < Number(values.runs); run++) {

@@ -86,7 +86,10 @@ async function measure(what: string, route: string, query: Record<string, string
   await say(`  ${what.padEnd(14)} | ${describeTimes(times)}`);
 }
 
-/** From the key that opens the folder of all keys until its rows are drawn. The server is still counting the folders above it. */
+/**
+ * Measures the time from the key press that opens the folder of all keys until its rows are drawn, while the server still counts the parent
+ * folders.
+ */
 async function measureTree(): Promise<void> {
   const times: number[] = [];
   for (let run = 0; run < runs; run++) {
@@ -106,7 +109,7 @@ async function measureTree(): Promise<void> {
   await say(`  page, drawn    | ${describeTimes(times)}`);
 }
 
-/** The counts of one run must not slow the next one down. */
+/** Waits until the server has finished counting keys, so that the counting does not slow down the next run. */
 async function untilCounted(page: Page): Promise<void> {
   await page.getByText('counting').first().waitFor({ state: 'detached', timeout: WAIT_MS });
 }

@@ -19,7 +19,7 @@ const { values } = parseArgs({
     rate: { type: 'string', default: '300' },
     seconds: { type: 'string', default: '30' },
     runs: { type: 'string', default: '5' },
-    /** Writes that are sent together. etcd syncs them together, which saves it much CPU and makes the comparison harder. */
+    /** The number of writes that are sent together. etcd syncs them together, which saves much CPU and so makes our share look larger. */
     burst: { type: 'string', default: '10' },
     beside: { type: 'string' },
     /** A folder in which the services write CPU profiles. Profiling increases the measured costs. */

@@ -3,8 +3,8 @@
  *
  *     node bench/src/deleted-bench.ts [megabytes of the day, default 3000]
  *
- * A tenth of the rows create a key, and a namespace of 200 objects goes every hour. Only the last delta has its rows on disk, because the
- * list reads no other: a read of one would fail the run.
+ * A tenth of the rows create a key, and a namespace of 200 objects is deleted every hour. Only the last delta has its rows on disk, because
+ * the command should read no other delta. Reading one would fail the run.
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

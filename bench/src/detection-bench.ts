@@ -24,7 +24,7 @@ const { values } = parseArgs({
   options: {
     beside: { type: 'string' },
     seconds: { type: 'string', default: '20' },
-    /** Seconds of each shape that are not measured. V8 compiles the review during its first three deltas. */
+    /** The unmeasured warm-up time of each shape, in seconds. V8 compiles the detection code during the first three deltas. */
     'warm-up': { type: 'string', default: '32' },
     rate: { type: 'string', default: '2000' },
     shapes: { type: 'string', default: 'updates,kubernetes,queue' },
@@ -77,7 +77,7 @@ const SHAPES: Record<string, { about: string; write: (index: number) => Write }>
   },
 };
 
-/** Of all threads, in microseconds. */
+/** Returns the CPU time of all threads of a process, in microseconds. */
 function cpuOf(pid: number): number {
   const threads = readdirSync(`/proc/${pid}/task`);
   const nanoseconds = threads.map((id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8')));
@@ -130,7 +130,7 @@ async function load(shape: string, ms: number): Promise<number> {
 const pids = await Promise.all([startDaemon('this'), startDaemon('old', resolve(values.beside))]);
 const measured: { shape: string; revisions: string; old: number }[] = [];
 for (const shape of values.shapes.split(',')) {
-  // Compiles the code for this shape, and stores the last delta of the one before.
+  // Warm up, so that V8 compiles the code for this shape and the last delta of the previous shape is uploaded.
   await load(shape, Number(values['warm-up']) * 1_000);
   const { revision: first } = await member.linearizableRead();
   const before = pids.map(cpuOf);

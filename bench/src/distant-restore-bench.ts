@@ -1,12 +1,12 @@
 /**
- * Backs up a real etcd to a distant MinIO, loses it, and measures its restore beside a download of the same full by the AWS CLI:
+ * Backs up a real etcd to a distant MinIO, destroys the etcd, and compares its restore with an AWS CLI download of the full snapshot:
  *
  *     node bench/src/distant-restore-bench.ts [--gigabytes 1] [--runs 3] [--latency 80] [--rate 10] [--released DIR] [--scratch DIR]
  *
- * `--latency` is a round trip in milliseconds, and `--rate` the MB/s of each connection. The backups are compressed and encrypted, and the
- * values are noise, so about that many gigabytes travel. The AWS CLI has its defaults, and neither decrypts nor syncs. Each restore must
- * give the HashKV of the lost etcd. `--released` also compares with another checkout, without the link. Contestants take turns. Needs GNU
- * time, etcd 3.5, MinIO and `aws`.
+ * `--latency` is the round-trip time in milliseconds, and `--rate` is the MB/s of each connection. The backups are compressed and
+ * encrypted. The values are random, so about `--gigabytes` are transferred. The AWS CLI uses its defaults, and neither decrypts nor syncs.
+ * Each restore must have the same HashKV as the lost etcd. `--released` also compares with another checkout, without the simulated link.
+ * The compared programs run alternately. Needs GNU time, etcd 3.5, MinIO and `aws`.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -84,7 +84,7 @@ try {
   await appendFile(out, `${lines.join('\n')}\n`);
 }
 
-/** Saving a snapshot, and HashKV as answered by the server, need a running etcd: it is started from our own restore. */
+/** Runs the jobs that need a running etcd: saving a snapshot, and the server's HashKV. That etcd is started from our own restore. */
 async function runLiveJobs(data: BenchData, tools: Tools, kind: CpuKind): Promise<string[][]> {
   if (tools.etcdctl35 === undefined || !(isWanted('save') || isWanted('hashkv, asked'))) return [];
   const dir = join(scratch, 'live');

@@ -39,9 +39,9 @@ export interface Shape {
   deltaValueBytes: number;
   /** Values differ in a few bytes, as Kubernetes objects do, and the repository is compressed with zstd. Otherwise they are noise. */
   isRepetitive?: boolean;
-  /** The bytes in which values differ, where the repository is not compressed. Without it, all of them differ. */
+  /** How many bytes differ between values, for an uncompressed repository. By default, all bytes differ. */
   changingBytes?: number;
-  /** Values are cut from this much noise. The default of 1 MiB fits into the window of zstd, which then finds the repetitions. */
+  /** Values are slices of this many random bytes. The default of 1 MiB fits into zstd's window, so zstd finds the repetitions. */
   noiseBytes?: number;
   /**
    * If set, the repository records that the cluster kept this many revisions in a database of the full snapshot's size. With `all`, it kept
@@ -99,7 +99,7 @@ const CLUSTER = 'bench';
 const CREATED_MS = Date.UTC(2026, 10, 20);
 const EPOCH = '0'.repeat(31) + '1';
 const ROWS_PER_BLOCK = 500;
-/** With these, zstd stores a fortieth of a repetitive value, as it does of the objects of a busy Kubernetes cluster. */
+/** With this many changing bytes, zstd compresses a repetitive value to a fortieth, as it does the objects of a busy Kubernetes cluster. */
 const CHANGING_BYTES = 48;
 
 /** Writes the repository of a shape below `directory`. */

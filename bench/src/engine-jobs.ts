@@ -159,7 +159,7 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
   ];
 }
 
-/** A command that adds to the repository: each run gets its own, made of hard links. */
+/** Returns the job for a command that writes to the repository. Each run gets its own hard-linked copy of the repository. */
 function maintenanceJob(command: string, { shape, bucket, cluster }: BenchData, tools: Tools): Job {
   const linked = join(madeDirectory(tools), 'linked');
   const args = [command, '--bucket', linked, '--cluster-name', cluster];

@@ -1,4 +1,4 @@
-// `recover cluster --ssh` beside a script of the usual procedure, in turns on the same three hosts:
+// Compares `recover cluster --ssh` with a script of the usual manual procedure, alternating on the same three hosts:
 //   bin/real-node workstation node bench/src/hosts-bench.ts --megabytes 1000 --runs 3
 // Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup.
 import { readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ const { values } = parseArgs({
   options: { megabytes: { type: 'string', default: '1000' }, runs: { type: 'string', default: '3' } },
 });
 const VALUE_BYTES = 8_000;
-/** What such a value takes in the file. */
+/** The space that one such value takes in the database file. */
 const ROW_BYTES = 8_192;
 const PROBE_MS = 100;
 const LAUNCHER = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
@@ -44,7 +44,7 @@ const ops = (...words: string[]): string[] => [
   data.cluster,
 ];
 const recover = ops('recover', 'cluster', '--ssh', hosts[0]!.destination, '--allow-other-cluster', '--yes');
-// This gives the cluster its size.
+// This first recovery fills the cluster with the data of the snapshot.
 await timedRun(recover);
 
 /** Each step runs on all hosts at once, which is the best case of that procedure. */

@@ -29,7 +29,7 @@ if (values.beside === undefined) throw new Error('Name another checkout with --b
 
 const START_MS_MAX = 480_000;
 const POLL_MS = 5_000;
-/** A new capture looks at the members of its cluster within ten seconds. */
+/** The time allowed for a new capture to check the members of its cluster, which it does within ten seconds. */
 const SETTLE_MS = 15_000;
 
 const clusters = Number(values.clusters);

@@ -52,7 +52,7 @@ async function compare(job: string, workload: Workload): Promise<void> {
   await using three = await startFleet(workload, 3);
   const inBoth = <Result>(work: (fleet: RealFleet) => Result) => Promise.all([work(one), work(three)]);
   await inBoth((fleet) => workload.prepare?.(fleet, 0));
-  // Under the quota, V8 would compile for a whole round.
+  // Warm up first. Under the CPU quota, V8 would spend a whole round compiling.
   await inBoth((fleet) => workload.run(fleet, WARM_UP_SECONDS));
   const gains: number[] = [];
   for (let round = 1; round <= Number(values.rounds); round++) {

@@ -78,7 +78,7 @@ async function measureVersion(version: string): Promise<void> {
   for (let round = 0; round < Number(values.rounds); round++) {
     for (const [name, run] of Object.entries(modes)) {
       asked = 0;
-      // Waits until the effects of the previous slice are over, so that they are attributed to none.
+      // Wait until the effects of the previous slice are over, so that they are not attributed to the next slice.
       await delay(SETTLE_MS);
       await latenciesOf(load);
       await run();

@@ -3,9 +3,9 @@
  *
  *     node bench/src/life-bench.ts [--minutes 60] [--writes 5]
  *
- * Each minute has a full snapshot, a test restore, a merge, a compaction and a retention run that keeps seven full snapshots. The last third
- * of the run is compared with the second third, because the bucket is still filling during the first. Exits with code 1 if a value that has
- * no limit is still growing. Needs Linux.
+ * Each minute has a full snapshot, a test restore, a merge, a compaction and a retention run that keeps seven full snapshots. The last
+ * third of the run is compared with the second third, because the bucket is still filling during the first. Exits with code 1 if a value
+ * that has no limit is still growing. Needs Linux.
  */
 import { randomBytes } from 'node:crypto';
 import { readdir, stat, writeFile } from 'node:fs/promises';
@@ -26,7 +26,7 @@ const MINUTE_MS = 60_000;
 const KEYS = 200;
 /** Growth from one third to the next that still counts as level. Steady growth from zero gives 1.67. */
 const LEVEL_RATIO_MAX = 1.15;
-/** These grow with the history of tasks, up to the limits of the streams, which are printed. */
+/** These values grow with the task history, but only up to the limits of the NATS streams. The benchmark prints those limits. */
 const LIMITED = ['NATS kB', 'NATS RSS MB'];
 
 await using dir = tempDir('etcd-ops-life-');
@@ -70,7 +70,7 @@ async function write(): Promise<void> {
   await (await fetch(`${etcd.endpoint}/v3/kv/${call}`, { method: 'POST', body: JSON.stringify(body) })).text();
 }
 
-/** Returns the sizes of the files in a folder. They come and go meanwhile. */
+/** Returns the sizes of the files in a folder. Files may be created and deleted while it runs. */
 async function sizesIn(folder: string): Promise<number[]> {
   const names = await eventually(() => readdir(folder, { recursive: true }));
   const found = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => undefined)));

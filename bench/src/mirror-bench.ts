@@ -27,7 +27,7 @@ const { values } = parseArgs({
 });
 const seconds = Number(values.seconds);
 const KEYS = 10_000;
-/** Not measured: the programs compile their code. */
+/** The unmeasured warm-up time, in which the programs compile their code. */
 const WARM_UP_MS = 1_000;
 const START_MS_MAX = 120_000;
 /** A mirror that needs longer after the load has ended fails the run. */
@@ -38,7 +38,7 @@ interface Followed {
   cpuUs: number;
   p50: number;
   p99: number;
-  /** After the last put until the target had it. */
+  /** The time from the last put until the target has received it. */
   drainMs: number;
   sourceP99: number;
   /** CPU time of the source's etcd for each put, in microseconds. */

@@ -25,7 +25,7 @@ const PUT_HEADERS = Buffer.concat(
 export interface MirrorLoadOptions {
   endpoint: string;
   putsPerSecond: number;
-  /** Number of keys that take turns; default 1,000. */
+  /** The number of keys that are written in rotation. The default is 1,000. */
   keys?: number;
 }
 
@@ -51,7 +51,7 @@ export class MirrorLoad {
     const { hostname, port } = new URL(options.endpoint);
     this.#socket = connect(Number(port), hostname).setNoDelay(true);
     this.#socket.on('data', (chunk: Buffer) => this.#read(chunk));
-    // Opens the window for answers once and for all.
+    // Set the HTTP/2 flow-control window to its maximum, so that it never has to be updated.
     const widest = Buffer.alloc(4);
     widest.writeUInt32BE(2 ** 30);
     this.#socket.write(

@@ -4,7 +4,8 @@
  *     node bench/src/moments-bench.ts [--runs 5] [--jobs reads,undelete] [--scratch DIR] [--keys 300000 --rows 900000 --value-bytes 1000]
  *
  * The repository has a full snapshot with these keys and rows (1.24 GB by default), and deltas that change 100,000 keys. The baseline uses
- * no deltas: it restores only the full snapshot with etcdutl, starts an etcd and reads the key. Appends to bench/results/moments-<date>.txt.
+ * no deltas: it restores only the full snapshot with etcdutl, starts an etcd and reads the key. Appends to
+ * bench/results/moments-<date>.txt.
  */
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -76,7 +77,7 @@ async function measureReads(): Promise<void> {
     `${date}: a full of ${(fullBytes / 1e9).toFixed(2)} GB, ${SHAPE.keys} keys, ${SHAPE.deltaRows} later revisions`,
   );
   const seen = new Map<string, TimedRun[]>();
-  // In turns, so that other load affects all of them alike.
+  // Alternate the runs, so that other load affects all of them equally.
   for (let run = 0; run < runs; run++) {
     for (const [name, { args, removes }] of Object.entries(jobs)) {
       if (removes !== undefined) {
@@ -119,7 +120,7 @@ async function measureUndelete(): Promise<void> {
   for (const { calm, plan, busy, wallMs } of seen) {
     await say(`  ${(wallMs / 1_000).toFixed(2)} s; p99 of other writers: ${describeLatencies(calm, plan, busy)}`);
   }
-  // A single run has some hundred latencies, of which the 99th percentile is one stall of the machine or another.
+  // Combine the latencies of all runs. One run has only a few hundred, so its 99th percentile would reflect a single stall of the machine.
   const [calm = [], plan = [], busy = []] = (['calm', 'plan', 'busy'] as const).map((when) =>
     seen.flatMap((run) => run[when]),
   );

@@ -8,7 +8,8 @@ import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, resourcePath, secret 
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 
 /**
- * Measures the chart's operator on a real API server: the time from `kubectl apply` to the first full snapshot, and the cost of many backups.
+ * Measures the chart's operator on a real API server: the time from `kubectl apply` to the first full snapshot, and the cost of many
+ * backups.
  * `ETCD_OPS_TEST_PROGRAM=<bundle>/lib/main.js node bench/src/operator-bench.ts --backups 1000 --namespaces 100`
  */
 const { values } = parseArgs({

@@ -10,10 +10,13 @@ export interface LinkLimits {
 
 /** The maximum number of bytes in flight in one direction. Beyond this limit, the sender is paused. */
 const WINDOW_BYTES = 1024 * 1024;
-/** Timers are set at most this often, so that the link leaves the processor to the contestants. */
+/** Timers are set at most this often, so that the link uses little of the CPU that the measured programs need. */
 const TICK_MS = 10;
 
-/** Starts a TCP proxy that makes a server on this machine distant. A new connection costs one more round trip, as its handshake would. */
+/**
+ * Starts a TCP proxy that adds latency and a bandwidth limit to a local server. A new connection takes an extra round trip, for the
+ * handshake.
+ */
 export async function startPacedLink(target: string, limits: LinkLimits): Promise<{ endpoint: string } & Disposable> {
   const { hostname, port } = new URL(target);
   const server = createServer({ noDelay: true }, (client) => {

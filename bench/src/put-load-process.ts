@@ -1,6 +1,6 @@
 /**
- * The client of `put-load.ts` in a process of its own, with the same messages; its argument is the options as JSON. A thread would stand
- * still for some puts whenever its process starts a command.
+ * Runs the client of `put-load.ts` in a separate process, with the same messages. Its argument is the options as JSON. As a thread, the
+ * client would stall for several puts whenever its process starts a command.
  */
 import { Worker } from 'node:worker_threads';
 

@@ -8,7 +8,7 @@ import { EtcdKeys } from '@etcd-ops/etcd-client';
 export interface PutLoadOptions {
   endpoint: string;
   putsPerSecond: number;
-  /** Number of keys that take turns; default 1,000. */
+  /** The number of keys that are written in rotation. The default is 1,000. */
   keys?: number;
 }
 

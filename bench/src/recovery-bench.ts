@@ -30,7 +30,7 @@ const RSS_BYTES_MAX = 150 * 2 ** 20;
 const RSS_BYTES_PER_KEY = 64 + '/registry/bench/000000000'.length;
 /** With all history, 0.2 would write 43 GB of the largest shape. */
 const RELEASED_ROWS_MAX = 1_000_000;
-/** An unpacked full and the restored file. */
+/** The combined size of an unpacked full snapshot and the restored file. */
 const TOUCHED_BYTES = 800 * 2 ** 20;
 
 interface Contestant {

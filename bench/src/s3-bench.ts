@@ -1,5 +1,5 @@
 /**
- * Measures a backup into S3, and the way from there to the first write, beside the plain tools that do the same:
+ * Measures a backup to S3, and the recovery from S3 until the first write, compared with standard tools that do the same:
  *
  *     node bench/src/s3-bench.ts [--gigabytes 2] [--runs 3] [--scratch DIR] > bench/results/s3-<date>.txt
  *
@@ -133,7 +133,7 @@ async function measureRecoveries(): Promise<void> {
   }
 }
 
-/** No run pays for the writes of the one before it, or for memory that the machine has returned to its host. */
+/** Lets the machine settle, so that a run is not slowed down by earlier writes, or by memory that the VM has returned to its host. */
 async function settle(): Promise<void> {
   await timedRun(['sync']);
   await touchMemory(BYTES * 1.25, tmpdir());

@@ -3,8 +3,8 @@
  *
  *     node bench/src/starved-bench.ts [--clusters 1000] [--cores 0.5] [--outage-seconds 60] [--idle-seconds 0] [--checkout DIR]
  *
- * One `up` process has a CPU quota, but NATS, the store and the simulated etcds do not. Each cluster changes before the start, and again during
- * the outage. The run fails if a log line or an alert blames etcd, or the store before its outage. Needs Linux and root.
+ * One `up` process has a CPU quota, but NATS, the store and the simulated etcds do not. Each cluster changes before the start, and again
+ * during the outage. The run fails if a log line or an alert blames etcd, or the store before its outage. Needs Linux and root.
  */
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

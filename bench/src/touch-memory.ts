@@ -7,8 +7,9 @@ const REPORTED_AFTER_MS = 2_300;
 const CHUNK = Buffer.alloc(64 * 1024, 1);
 
 /**
- * A virtual machine returns free memory to its host, and the next process that needs it pays for that: a copy takes twice as long. So this
- * waits until no report is due, which would hit some runs and not others, and then uses and frees as much memory as the next run needs.
+ * Prepares free memory for the next run. A virtual machine returns free memory to its host, which slows down the next process that needs
+ * it: a copy takes twice as long. That would affect only some runs. So this function waits until the free memory has been returned, and
+ * then allocates and frees as much as the next run needs.
  */
 export async function touchMemory(bytes: number, directory: string): Promise<void> {
   await delay(REPORTED_AFTER_MS);

@@ -1,5 +1,6 @@
 /**
- * Encrypts or decrypts in one way, in a separate process, and prints the time taken. `memory` uses no files, `cipher` not even the format.
+ * Encrypts or decrypts with one method in a separate process, and prints the time taken. `memory` uses no files, and `cipher` also skips
+ * the age format.
  */
 import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';

@@ -15,7 +15,7 @@ export interface PageAddress {
 export interface PageLoad extends AsyncDisposable {
   page: Page;
   ms: number;
-  /** All answers as sent, with their headers. */
+  /** The transferred size of all responses, including their headers. */
   bytes: number;
 }
 
@@ -35,7 +35,7 @@ export async function loadPage(browser: Browser, { url, cookie, usable }: PageAd
   return { page, ms: performance.now() - beganMs, bytes, [Symbol.asyncDispose]: async () => await context.close() };
 }
 
-/** Waits in the page. The locators of Playwright poll with pauses of up to 0.5 s, which would be measured too. */
+/** Waits inside the page until an element is drawn. Playwright's locators poll with pauses of up to 0.5 s, which would distort the time. */
 export async function untilDrawn(page: Page, selector: string): Promise<void> {
   await page.evaluate(`new Promise((resolve) => {
     const look = () => document.querySelector(${JSON.stringify(selector)}) === null ? requestAnimationFrame(look) : setTimeout(resolve);

@@ -7,7 +7,7 @@ import { gunzipSync } from 'node:zlib';
 export interface Timing {
   what: 'fleet' | 'tree' | 'value' | 'timeline';
   ms: number;
-  /** As sent. */
+  /** The size of the response as transferred. */
   bytes: number;
 }
 
@@ -21,10 +21,10 @@ interface PageReaderOptions {
   signal: AbortSignal;
 }
 
-/** As the pages do. */
+/** How often the list of clusters is read. The console's pages use the same period. */
 const FLEET_MS = 5_000;
 
-/** Reads what a browser with an open page reads. It does not parse answers, whose cost is that of another machine. */
+/** Sends the requests of a browser with an open page. It does not parse the responses, because a browser does that on another machine. */
 export class PageReader {
   readonly timings: Timing[] = [];
   /** Events of the live view. */

@@ -22,8 +22,8 @@ const BEGIN_MS = Date.UTC(2026, 0, 1);
 const CLUSTER_ID = 'cdf818194e3a8c32';
 
 /**
- * Generates the objects that a cluster leaves in its store: every ten seconds a delta with a varying number of revisions, and every hour a
- * full and its manifest.
+ * Generates the objects that a cluster leaves in its store: a delta with a varying number of revisions every ten seconds, and a full
+ * snapshot with its manifest every hour.
  */
 export function* repositoryObjects(objects: number): Generator<BenchObject> {
   const timeline = 1;

@@ -20,7 +20,7 @@ export interface Round {
 }
 
 interface Job {
-  /** It runs while the disk has no limit. */
+  /** Prepares the job. It runs while the disk's rate is not limited. */
   prepare?(round: Round): Promise<unknown>;
   run(round: Round): Promise<unknown>;
 }

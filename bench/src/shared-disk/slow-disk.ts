@@ -12,7 +12,7 @@ const READ_AHEAD_KB = 128;
 
 export interface SlowDisk extends AsyncDisposable {
   path: string;
-  /** Writes all that is pending without a limit, and then sets one in MB/s. 0 is none. */
+  /** Flushes pending writes at full speed, and then limits the disk to this many MB/s. 0 means no limit. */
   limit(megabytes: number): Promise<void>;
   writtenBytes(): number;
   usedBytes(): number;

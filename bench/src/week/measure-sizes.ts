@@ -24,7 +24,7 @@ export interface MeasuredSizes {
   changes: Size;
   /** `etcdctl snapshot save`, then gzip. */
   gzipBytes: number;
-  /** The repository, for a look at it. */
+  /** The path of the repository, for inspection. */
   bucket: string;
 }
 

@@ -29,7 +29,7 @@ export interface Installation {
   retention: ClusterSpecInput['retention'];
   full: Size;
   interim: Size;
-  /** Of the changes of one day. */
+  /** The size of one day's changes. */
   changes: Size;
 }
 
@@ -113,7 +113,7 @@ class Repository {
     this.#report('delta', { revision, bytes, plainBytes });
   }
 
-  /** A merged delta has the bytes of its inputs. Smaller windows first, as a restorer that runs every few minutes meets them. */
+  /** Merges deltas, smaller windows first, as a restorer that runs every few minutes would. A merged delta is as large as its inputs. */
   merge(policy: Parameters<typeof planMerges>[1]): void {
     for (let levels = 1; levels <= policy.windowsMs.length; levels++) {
       const windowsMs = policy.windowsMs.slice(0, levels);

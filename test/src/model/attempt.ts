@@ -1,7 +1,7 @@
 import * as core from '@etcd-ops/core';
 import type { Site } from './site.ts';
 
-/** Returns whether an operation has finished. Only a fault may stop it. */
+/** Runs an operation, and returns whether it finished. Only an injected fault may make it fail. */
 export async function attempt(
   site: Site,
   cutAfter: number | undefined,

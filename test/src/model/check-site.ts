@@ -22,13 +22,16 @@ export async function restorablePoints(repository: Repository): Promise<Set<Poin
   return found;
 }
 
-/** Returns what `status`, `check` and the daemon judge. */
+/** Returns the backup facts that `status`, `check` and the daemon evaluate. */
 export async function readHealth({ world: { identities }, store, inventory }: Repository): Promise<BackupFacts> {
   const [proofs, writer] = [await readProofs(store, CLUSTER), { identities, recipients: undefined }];
   return await readBackupFacts(store, { inventory, proofs, writer, nowMs: Date.now() });
 }
 
-/** Asserts that each restore is exact, that each promise is kept, and that a loss is reported exactly when there is one. */
+/**
+ * Asserts that each restore is exact, that every guaranteed revision is restorable, and that a loss is reported if and only if there is
+ * one.
+ */
 export async function checkSite(world: World, site: Site): Promise<void> {
   const repository = await openRepository(world, site);
   site.restorable = await restorablePoints(repository);
@@ -61,7 +64,10 @@ export async function checkSite(world: World, site: Site): Promise<void> {
   }
 }
 
-/** Until a collection has seen them, earlier timelines and the ends of the current one can vanish without a trace. */
+/**
+ * Returns whether the loss of a point can be detected. Earlier timelines, and both ends of the current one, can vanish unnoticed until
+ * garbage collection has recorded them.
+ */
 function isVisible({ recorded, pins, restorable }: Site, point: Point): boolean {
   const others = [...restorable].filter(({ timeline }) => timeline === point.timeline);
   const isBetween =

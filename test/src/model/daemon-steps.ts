@@ -7,7 +7,7 @@ import { DAY_MS, type Policy, type SiteName } from './site.ts';
 import type { World } from './world.ts';
 import { CLUSTER as cluster } from './writer.ts';
 
-/** What the hosts of an installation do by their own settings. */
+/** The steps that the daemons of an installation take automatically, according to their settings. */
 export const DAEMON_STEPS = {
   restart: (world: World) => void world.writer.epoch++,
   edit: (world: World, at: SiteName, rules: Policy) => world.daemon.edit(at, rules),
@@ -16,7 +16,7 @@ export const DAEMON_STEPS = {
   collect: (world: World) => collect(world, 'main'),
   replicate,
 
-  /** Nothing opens the files here, so a line of text stands for their archive. */
+  /** Stores host files. The model never opens them, so a line of text replaces the archive. */
   async hostFiles(world: World, host: string) {
     const { main } = world.sites;
     const full = (await openRepository(world, main)).inventory.timelines.at(-1)?.fulls.at(-1);
@@ -50,7 +50,7 @@ async function collect({ sites, daemon }: World, at: SiteName): Promise<void> {
   await core.removeObsoleteEvidence(site.store, collection.inventory);
 }
 
-/** Copies and collects as the daemon's task does. No damage excuses a failure, or a loss in the other store. */
+/** Runs the copy and garbage collection as the daemon's task does. Damage in one store must not cause a failure, or a loss in the other. */
 async function replicate(world: World): Promise<void> {
   const { main, copy } = world.sites;
   const policy = await world.daemon.policyInForce('copy');

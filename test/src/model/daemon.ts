@@ -13,7 +13,7 @@ function onlyRaises(rules: Policy, before: Policy): boolean {
   return names.every((name) => rules[name] === before[name] || Number(rules[name]) > Number(before[name]));
 }
 
-/** The active host with its settings, and the retentions that its users may count on by the manual. */
+/** The active host with its settings, and the retention policies that its users can rely on according to the manual. */
 export class Daemon {
   readonly #sites: Record<SiteName, Site>;
   #source = { fleet: 'first', sequence: 1 };
@@ -25,7 +25,7 @@ export class Daemon {
     this.#sites = sites;
   }
 
-  /** Writes the record of an empty first store, which knows no earlier settings. */
+  /** Writes the record of an empty primary store, which has no earlier settings. */
   async beginRecord(): Promise<void> {
     const facts = { cluster: CLUSTER, clusterId: '1', createdAt: new Date().toISOString() };
     const body = core.encodeClusterRecord({ version: 1, kind: 'cluster', ...facts });

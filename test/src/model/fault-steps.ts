@@ -3,7 +3,7 @@ import { openRepository, restorablePoints } from './check-site.ts';
 import type { SiteName } from './site.ts';
 import type { World } from './world.ts';
 
-/** What others do to a store. Each fault lowers the expectations of that store alone. */
+/** Faults that outside causes inflict on a store. Each fault lowers the expectations only for that store. */
 export const FAULT_STEPS = {
   renewDates({ sites: { main } }: World) {
     for (const object of main.store.objects.values()) object.modifiedAtMs = Date.now();
@@ -54,7 +54,7 @@ export const FAULT_STEPS = {
     pins.clear();
   },
 
-  /** The daemon begins an emptied first store anew. */
+  /** Empties a store. If it is the primary store, the daemon starts the repository again. */
   async empty(world: World, where: SiteName) {
     world.sites[where].empty();
     if (where === 'copy') return;

@@ -3,7 +3,7 @@ import { FaultyStore } from './faulty-store.ts';
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
 
-/** One revision of the cluster. Each exists once, so that sets can hold it. */
+/** One revision of the cluster. There is only one object for each revision, so that sets can compare points by identity. */
 export interface Point {
   timeline: number;
   revision: number;
@@ -18,13 +18,13 @@ export interface Policy {
   pointInTimeWindowMs?: number;
 }
 
-/** A store, and what its users may expect of it by the manual. Nothing here uses the product's planning. */
+/** A store, and what its users can expect from it according to the manual. This class does not use the planning code of etcd-ops. */
 export class Site {
   readonly store = new FaultyStore();
   promised = new Set<Point>();
   /** What was restored at the last check. */
   restorable = new Set<Point>();
-  /** The points that a deletion has cost. */
+  /** The points that were lost through a deletion. */
   lost = new Set<Point>();
   /** The points, up to the newest full snapshot, that a completed garbage collection has recorded. Their loss must be detected. */
   recorded = new Set<Point>();
@@ -35,7 +35,7 @@ export class Site {
   cutAtMs = 0;
   /** The timelines with a fault that no listing shows, and the first revision that it touches. */
   readonly spoiledFrom = new Map<number, number>();
-  /** A fault or an unfinished operation justifies a complaint. */
+  /** True if etcd-ops may report a problem, because there was a fault or an unfinished operation. */
   mayComplain = false;
   /** The full snapshots that were deleted outside etcd-ops. The retention rules still count them. */
   readonly lostFulls: Point[] = [];
@@ -64,7 +64,7 @@ export class Site {
     return this.store.keys(/\/full\/.*json$/).map((key) => this.fullAt(key));
   }
 
-  /** Gives up the promises that none of the policies makes. */
+  /** Stops expecting the points that none of these retention policies guarantees. */
   applyPolicy(...policies: Policy[]): void {
     const tests = policies.map((policy) => this.#keptBy(policy));
     this.promised = new Set([...this.promised].filter((point) => tests.some((isKept) => isKept(point))));

@@ -21,7 +21,7 @@ export class World implements Disposable {
   readonly writers = [this.writer];
   readonly points: Point[] = [];
   recipients: core.Recipients | undefined;
-  /** As after `init --rotate-key`, the current key also opens what the earlier ones did. */
+  /** The encryption keys. As after `init --rotate-key`, the current key also decrypts the backups of earlier keys. */
   identities: core.Identities | undefined;
   /** A world has only one of these faults, because a diverged history cannot be detected if damage has destroyed the other history. */
   fault: 'clone' | 'damage' | undefined;

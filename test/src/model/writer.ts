@@ -26,7 +26,7 @@ export class Writer {
     return this.#history.length + 1;
   }
 
-  /** Returns another etcd that goes its own way after `revision`. */
+  /** Returns another etcd whose history diverges after `revision`. */
   branch(name: string, timeline: number, revision: number): Writer {
     return new Writer(name, timeline, this.#history.slice(0, revision - 1));
   }

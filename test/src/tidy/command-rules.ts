@@ -13,7 +13,10 @@ export function definesCommand({ path, text }: RepositoryFile): boolean {
   return path.startsWith(CLI) && !isTestFile(path) && /\bdefineCommand\(\{/.test(text);
 }
 
-/** A command declares what it needs in its definition. So only the list imports a definition, and no code asks which command runs. */
+/**
+ * Only the command list may import a command's definition, and no code may branch on a command's name. Commands declare their needs
+ * instead.
+ */
 export const onlyTheListKnowsCommands: Rule = (files) => {
   const definitions = new Set(files.filter(definesCommand).map(({ path }) => path));
   return files

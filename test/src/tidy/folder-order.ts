@@ -4,10 +4,12 @@ import { importsOf } from './imports.ts';
 import { isTestFile, isTypeScript } from './repository-files.ts';
 import type { Rule } from './structure-rules.ts';
 
-/** The place of each folder that defines a command and is not listed. Only the list of commands and the folders after it import those. */
+/** Marks the position of all unlisted folders that define a command. Only the command list and the folders after it may import them. */
 const COMMAND_FOLDERS = '*';
 
-/** The folders of a package from the bottom up: each may import those above it in its list, and itself. */
+/**
+ * The folders of each package, from the lowest layer to the highest. A folder may import itself and the folders that are listed before it.
+ */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'packages/core/src': [
     'base',
@@ -94,7 +96,9 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'services/watcher/src': ['leases', 'capture', 'resume', 'session', 'fleet'],
 };
 
-/** Without cycles between folders, each can be read and tested before those that build on it. Files beside the folders connect them. */
+/**
+ * Folders may import only lower layers, so that each can be read and tested before those that use it. Top-level files connect the folders.
+ */
 export const foldersImportDownward: Rule = (files) => {
   const commandFolders = new Set(files.filter(definesCommand).map(({ path }) => posix.dirname(path)));
   return files.flatMap(({ path, text }) => {

@@ -3,7 +3,7 @@ import { importsOf } from './imports.ts';
 import { isTypeScript } from './repository-files.ts';
 import type { Rule } from './structure-rules.ts';
 
-/** The linter's `import/no-cycle` does not follow `import()`, with which every command loads its code. */
+/** Forbids import cycles. The linter's `import/no-cycle` is not enough: it ignores `import()`, with which every command loads its code. */
 export const noImportsFormCycle: Rule = (files) => {
   const sources = new Map(files.filter(({ path }) => isTypeScript(path)).map(({ path, text }) => [path, text]));
   const finished = new Set<string>();

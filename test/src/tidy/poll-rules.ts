@@ -9,11 +9,11 @@ interface SyntaxNode {
 }
 
 const POLL = /^(?:eventually|expect\.poll|\w+\.until)$/;
-/** Functions and methods that start a process. Those of the file itself that call them are found. */
+/** Matches functions and methods that start a process. The rule also finds functions in the same file that call them. */
 const STARTS_PROCESS =
   /(?:^|\.)(?:runCli|runCliOk|startCli|runEtcdctl|runEtcdutl|etcdctl|kubectl|helm|spawn\w*|execFile\w*)$|\brepository\.(?:backUp|run|json|boot)$/;
 
-/** A process at each attempt takes the processor from the work that the test waits for. */
+/** Forbids starting a process on each attempt of a poll, because that takes CPU time from the work that the test is waiting for. */
 export const noPollStartsProcess: Rule = (files) =>
   files
     .filter(({ path, text }) => /^test\/src\/.+\.ts$/.test(path) && /\b(?:eventually|poll|until)\(/.test(text))

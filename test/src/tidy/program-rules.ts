@@ -1,7 +1,7 @@
 import { isTypeScript } from './repository-files.ts';
 import type { Rule } from './structure-rules.ts';
 
-/** POSIX fixes the first three. The product itself starts the others, for its scripts and its locks. */
+/** The programs that quick tests may start. POSIX specifies the first three, and etcd-ops itself uses the others for scripts and locks. */
 const ALLOWED = new Set(['sh', 'chmod', 'sleep', 'bash', 'flock', 'perl']);
 
 const SLOW_TEST = /\.(?:slow|integration|e2e|chaos)\.test\.ts$/;
@@ -9,8 +9,8 @@ const TEST_OR_SUPPORT = /\.test\.ts$|\/testing\/|^test\/(?:kit|src\/fixture)\//;
 const STARTERS = ['exec', 'execSync', 'execFile', 'execFileSync', 'spawn', 'spawnSync', 'spawnGuarded'];
 
 /**
- * Each system has another version of a program such as openssl or tar, or none. This rule sees the names that stand in a call. Others are
- * left to tools/test/as-newcomer.sh.
+ * Quick tests may start only the allowed programs, because programs such as openssl or tar differ between systems or are missing. This rule
+ * sees only names that are written directly in a call. tools/test/as-newcomer.sh catches the others.
  */
 export const quickTestsStartKnownPrograms: Rule = (files) =>
   files

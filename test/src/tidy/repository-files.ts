@@ -7,7 +7,7 @@ export interface RepositoryFile {
   readonly text: string;
 }
 
-/** In a worktree of Git, `.git` is a file. */
+/** Names that are skipped, whether they are folders or files. In a Git worktree, `.git` is a file. */
 const skipped = new Set(['.git', '.tools', '.turbo', 'node_modules', 'dist', 'coverage']);
 const textBytesMax = 1024 * 1024;
 

@@ -94,7 +94,7 @@ export const arrowsPointDown: Rule = (files) => {
   });
 };
 
-/** Undefined: may import everything, because no package imports it. */
+/** Returns the packages that a package may import. Returns undefined if it may import anything, because no package depends on it. */
 function allowedImports(directory: string, serviceNames: readonly string[]): readonly string[] | undefined {
   if (directory.startsWith('services/')) return belowServices;
   if (!directory.startsWith('packages/')) return directory === 'test/kit' ? belowTestKit : undefined;
@@ -160,7 +160,7 @@ export const testsAreFound: Rule = (files) =>
 const TERMINAL_OR_HTTP =
   /\bprocess\.(?:stdout|stderr|stdin|exit)|\bconsole\.\w+\(|from '(?:node:(?:readline|tty)[^']*|fastify|@fastify\/[^']+)'/;
 
-/** The command, NATS and HTTP call the same actions, so these use neither a terminal nor an HTTP server. */
+/** Actions must not use a terminal or an HTTP server, because the CLI, NATS and HTTP interfaces all call the same actions. */
 export const actionsUseNoTerminalOrHttp: Rule = (files) =>
   files
     .filter(

@@ -17,13 +17,13 @@ const PRODUCT =
 
 const isProse = (path: string): boolean => path.endsWith('.md');
 
-/** Vitest refuses this too, but only when the file is part of the run. */
+/** Forbids marking a test as the only one to run. Vitest also rejects that, but only if the file is part of the run. */
 export const noTestRunsAlone: Rule = (files) =>
   find(files, isTestFile, /^[ \t]*(?:it|test|describe|suite)(?:\.\w+)*\.only\b/gm).map(
     ({ file, found }) => `${file.path} holds ${found}, which silences all its other tests`,
   );
 
-/** A test that passes only at the second attempt has failed. */
+/** Forbids test retries, because a test that passes only at the second attempt has failed. */
 export const noTestIsRetried: Rule = (files) => [
   ...find(files, (path) => /(?:^|\/)vitest\.config\.\w+$/.test(path), /\bretry\s*:(?!\s*0\b)[^,\n}]+/g).map(
     ({ file, found }) => `${file.path} sets ${found}: a flaky test is repaired, not repeated`,
@@ -51,13 +51,13 @@ export const skipsSayWhy: Rule = (files) => [
   ),
 ];
 
-/** Test files of a worker share their modules: a replaced one has no effect, or stays for the next file. */
+/** Forbids module mocks. The test files of a worker share their modules, so a mock either has no effect or leaks into the next file. */
 export const noModuleIsReplaced: Rule = (files) =>
   find(files, isTestFile, /^[ \t]*vi\.(?:mock|doMock)\(/gm).map(
     ({ file }) => `${file.path} replaces a module; pass what it needs as an argument`,
   );
 
-/** Node's own can try for ever; `makeDirectories` says when. The loader of the bundle runs before that function is loaded. */
+/** Requires `makeDirectories`, because Node's recursive version can loop for ever. The bundle's loader runs too early to use it. */
 export const parentsAreMadeByCore: Rule = (files) =>
   find(
     files,
@@ -65,7 +65,7 @@ export const parentsAreMadeByCore: Rule = (files) =>
     /\bmkdir(?:Sync)?\([^;]*?\brecursive: true/g,
   ).map(({ file }) => `${file.path} calls mkdir with recursive; use makeDirectories`);
 
-/** Line numbers change, names stay. */
+/** Documentation must refer to code by name, because line numbers change. */
 export const proseCitesNamesNotLines: Rule = (files) =>
   find(
     files,
@@ -73,7 +73,7 @@ export const proseCitesNamesNotLines: Rule = (files) =>
     /[\w/-]+\.(?:[cm]?[jt]sx?|go|rs|zig|sh|proto|ya?ml|json)(?::\d+\b|#L\d+|[^\n.]{0,12}\blines? \d+)/g,
   ).map(({ file, found }) => `${file.path} cites "${found}"; name the symbol, lines move`);
 
-/** The user chooses the host: a mirror, a proxy, a vendor's copy. This includes the lockfile, which would fix it. */
+/** Forbids naming a package server, even in the lockfile, so that users can choose their own mirror, proxy or vendor copy. */
 export const noPackageServerIsNamed: Rule = (files) =>
   find(
     files,
@@ -106,7 +106,9 @@ export const noCodeBranchesOnLanguage: Rule = (files) =>
       ...(TAKES_TWO_TEXTS.test(text) ? [`${path} takes the languages as two parameters; take a LocalizedText`] : []),
     ]);
 
-/** Such a pattern reads a long run again from each of its letters, and the name of a key can have a million. */
+/**
+ * Forbids regular expressions that rescan a long run of characters from each position. They are too slow for a key of a million characters.
+ */
 export const noPatternSearchesForItsEnd: Rule = (files) =>
   find(
     files,

@@ -14,8 +14,9 @@
  * - the daily test restore and retention have run;
  * - `status` shows no problem.
  *
- * Finally, a restore must have the same hash as etcd. Only one case may need an operator: restarting a fleet's NATS after its disk was full.
- * If `status` asks for that restart, the drill performs it, and the two minutes begin again. The round is counted separately, not as passed.
+ * Finally, a restore must have the same hash as etcd. Only one case may need an operator: restarting a fleet's NATS after its disk was
+ * full. If `status` asks for that restart, the drill performs it, and the two minutes begin again. The round is counted separately, not as
+ * passed.
  *
  * The second invariant is isolation: clusters that no fault touches stay within the budget, and raise no alert (isolation.ts). The budget is
  * in real time, so give each round of `--parallel` a core.
