@@ -20,7 +20,7 @@ const NAMESPACED =
   'all,pdb,ep,endpointslices,ing,netpol,cm,secrets,sa,pvc,quota,limits,leases,rolebindings,ev,events.events.k8s.io,bakery';
 const CLUSTER_WIDE = 'no,ns,sc,csidrivers,volumeattachments,pv,ingressclasses,pc,runtimeclasses,clusterroles,crd';
 
-/** The API server writes only objects that none of these selects, and no controller runs. */
+/** The commands to record. None of them selects an object that the API server writes by itself, and no controller runs. */
 const COMMANDS = [
   `kubectl get ${NAMESPACED} -n shop`,
   `kubectl get ${NAMESPACED} -n shop-2 -o wide --show-labels --chunk-size 3`,
@@ -44,7 +44,7 @@ const COMMANDS = [
 export interface RecordedHistory {
   repository: Repository;
   encryptionConfig: string;
-  /** For the script, and for other calls of kubectl and Helm. */
+  /** The environment for the script, and for other calls of kubectl and Helm. */
   env: Record<string, string>;
   /** A shell script that prints each command and its output. */
   script: string;
@@ -66,7 +66,7 @@ export async function recordHistory(directory: string, seed: number): Promise<Re
   await repository.backUp(kubernetes.etcd);
 
   for (const one of clusterSamples()) await create(kubernetes, one);
-  // Discovery learns of a custom kind later than its objects are served.
+  // A custom resource appears in API discovery only some time after its objects are served.
   const isDiscovered = async (): Promise<boolean> => {
     const groups = JSON.stringify(await kubernetes.call('GET', '/apis', undefined, DISCOVERY));
     return groups.match(/"resource":"(?:ovens|mills)"/g)?.length === 3 && !groups.includes('"Stale"');
@@ -78,7 +78,7 @@ export async function recordHistory(directory: string, seed: number): Promise<Re
     const doomed = existing.filter(
       ({ collection }) => !collection.endsWith('/deployments') && random.integer(0, 2) === 0,
     );
-    // In reverse, because a service takes its endpoints with it.
+    // Delete in reverse order, because deleting a Service also deletes its Endpoints.
     for (const { collection, object } of doomed.toReversed()) {
       await kubernetes.call('DELETE', `${collection}/${object.metadata.name}`);
     }
@@ -115,7 +115,7 @@ async function create({ call }: TestKubernetes, { collection, object, status }: 
   });
 }
 
-/** Does what the controller of deployments does for a new revision. */
+/** Simulates what the Deployment controller does for a new revision. */
 async function rollOut(kubernetes: TestKubernetes, revision: number): Promise<void> {
   const { metadata: owner, spec } = await kubernetes.call('GET', '/apis/apps/v1/namespaces/shop/deployments/app-0');
   const { selector, template } = spec as { selector: object; template: { metadata: { labels: object } } };

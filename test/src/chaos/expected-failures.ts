@@ -4,11 +4,11 @@ interface ExpectedFailure {
   round: RegExp;
   /** A round with any other finding has failed. */
   finding: RegExp;
-  /** Why the gap stays. */
+  /** Why the limitation is not fixed. */
   reason: string;
 }
 
-/** The known gaps of the product. No drill is steered around them: it plays their rounds, and counts those apart. */
+/** The known limitations of etcd-ops. The drills still run the affected rounds, and count them separately. */
 export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   'uninstall-behind-hook': {
     drill: 'kubernetes',

@@ -27,7 +27,7 @@ const report = await runMirrorStorm({
   seed,
   rounds: Number(values.rounds),
   follower,
-  // The other one never becomes equal when it has missed a deletion.
+  // Use a short timeout for make-mirror, which never catches up after it has missed a deletion.
   settleMsMax: follower === makeMirror ? 20_000 : 120_000,
 });
 process.stdout.write(`${values.follower}, seed ${seed}, ${values.rounds} rounds: ${JSON.stringify(report)}\n`);

@@ -26,7 +26,7 @@ export interface MirrorPlaces {
 
 export interface MirrorStormOptions {
   seed: number;
-  /** Each has every fault once. */
+  /** The number of rounds. Each round has every fault once. */
   rounds: number;
   follower: (places: MirrorPlaces) => Follower;
   /** How long the sides may take to become equal. */
@@ -37,13 +37,13 @@ export interface MirrorStormOptions {
 export interface MirrorStormReport extends OrderReport {
   /** Number of keys at the source. */
   keys: number;
-  /** Keys that differ after quiet, by kind. */
+  /** The numbers of keys that still differ after the load has stopped, by kind of difference. */
   missing: number;
   extra: number;
   values: number;
   leases: number;
   settleMs: number;
-  /** Of the follower and the services; only if both sides did not become equal. */
+  /** The logs of the follower and the services. They are set only if source and target did not become equal. */
   logs?: string;
 }
 
@@ -53,7 +53,9 @@ const FAULT_EVERY_MS = 700;
 const FAULT_MS_MIN = 300;
 const FAULT_MS_MAX = 1_500;
 
-/** Lets a follower copy a cluster under load while every connection and process between the two fails, and compares both sides after quiet. */
+/**
+ * Lets a follower copy a cluster under load while every connection and process between them fails. Then stops the load and compares them.
+ */
 export async function runMirrorStorm(options: MirrorStormOptions): Promise<MirrorStormReport> {
   const { seed, rounds, pauseMs, settleMsMax = 60_000 } = options;
   const random = new Random(seed);
@@ -80,7 +82,7 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
     () => restarted(random, { kill: () => etcd.kill(), start: () => etcd.restart() }),
     () => restarted(random, follower),
     () => partition(world.etcdProxies[0]!, random),
-    // Both, so that the one which captures is among them.
+    // Restart both watchers, to be sure to hit the one that is capturing.
     async () => void (await Promise.all(world.servicesOf('watcher').map((watcher) => restarted(random, watcher)))),
     () => compactStored(world),
   ];
@@ -117,7 +119,7 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
   return { ...report, logs: `--- follower\n${await follower.lastLog()}\n${world.logs()}` };
 }
 
-/** Nothing passes for a while; then the connections, which are out of step by now, end. */
+/** Drops all traffic for a while, and then closes the connections, whose streams are missing data by then. */
 async function partition(proxy: FaultProxy, random: Random): Promise<void> {
   proxy.faults.blackHole = true;
   await delay(random.integer(FAULT_MS_MIN, FAULT_MS_MAX));
@@ -134,7 +136,7 @@ async function restarted(
   await server.start();
 }
 
-/** Compacts the source up to what is stored: a follower that is behind can no longer read it there. */
+/** Compacts the source up to the last backed-up revision, so that a lagging follower cannot read those revisions from the source. */
 async function compactStored(world: ChaosWorld): Promise<void> {
   const stored = await positions(world.bus)
     .get(positionKey(world.cluster))

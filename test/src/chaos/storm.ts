@@ -51,7 +51,7 @@ const LOAD_MS_MIN = 1_200;
 const FAULT_MS_MAX = 2_000;
 const BEGIN_MS_MAX = 1_000;
 const COMPACTING_ROUNDS = 0.3;
-/** The waits of a step end after two minutes, so a step that takes longer hangs in a call without a deadline. */
+/** The timeout of a step. Its waits end after two minutes, so a step that takes longer is stuck in a call that has no deadline. */
 const STEP_MS_MAX = 240_000;
 const FACTS_MS_MAX = 40_000;
 

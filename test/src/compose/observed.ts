@@ -17,7 +17,7 @@ export async function isObserved(project: ComposeProject, services: readonly str
   // The first scheduled test restore would not run until the night, and it needs a second full snapshot for comparison.
   await using operator = await project.connect();
   for (const cluster of ['lone', 'three']) {
-    // While a scheduled full is being taken, another one is not queued.
+    // Retry, because a request for a full snapshot is not queued while a scheduled one is being taken.
     const full = await eventually(async () => {
       const { id, outcome } = await callApi(operator, 'snapshot', { cluster }, { answer: snapshotAnswerSchema });
       return outcome === 'accepted' && id;

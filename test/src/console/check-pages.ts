@@ -10,11 +10,11 @@ import { expect, onTestFinished } from 'vitest';
 
 const BUILD = join(import.meta.dirname, '..', '..', '..', 'packages', 'console', 'src', 'build-pages.ts');
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-/** Only what the test needs: to name the place of everything that is right takes much of the time. */
+/** Requests only the violations, because locating every element that passes would take much of the time. */
 const ONLY_VIOLATIONS = { resultTypes: ['violations'], selectors: false };
-/** For every wait in a page: a busy machine may take many times as long as a quiet one. */
+/** The timeout of every wait in a page. A busy machine may take many times as long as an idle one. */
 const PATIENCE_MS = 90_000;
-/** A page that is still loading may be replaced while it is measured. A fault of the page stays. */
+/** Retry options for checking a page. A page that is still loading may change during the check, whereas a real defect persists. */
 const AT_REST = { timeoutMs: 30_000, intervalMs: 250 };
 /** A folder for pictures of every page, to look at. */
 const pictures = process.env['ETCD_OPS_TEST_PICTURES'];
@@ -32,7 +32,7 @@ export async function builtPages(folder: string): Promise<string> {
   return folder;
 }
 
-/** Opens a page that ends with its test: an open one keeps asking and drawing, at the cost of all later tests. */
+/** Opens a page that is closed when its test ends. An open page keeps polling and rendering, which would slow down all later tests. */
 export async function newPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
   const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
   context.setDefaultTimeout(PATIENCE_MS);
@@ -102,7 +102,7 @@ async function violationsOf(page: Page, options: { runOnly?: string[] }): Promis
   );
 }
 
-/** Twice round a page: one that loads meanwhile may move the focus back. */
+/** The maximum number of Tab presses. It allows two passes through a page, because loading can move the focus back. */
 const STOPS_MAX = 120;
 /** Runs in the page. The editor of values stands in a shadow tree. */
 const FOCUS_STYLE = `(() => {
@@ -141,7 +141,7 @@ async function untilShown(page: Page, wanted: Locator): Promise<void> {
 export async function tabTo(page: Page, wanted: Locator): Promise<void> {
   // Tab passes over an element that is disabled while a request is under way.
   await untilShown(page, wanted.and(page.locator(':not(:disabled)')));
-  // To find an element by its role takes far longer than a key: that is done only where the focus is on an element of its kind.
+  // Finding an element by its role is much slower than a key press, so do it only when the focused element has a matching tag.
   const tags = await wanted.evaluateAll((all: { tagName: string }[]) => all.map(({ tagName }) => tagName));
   for (let stop = 0; stop < STOPS_MAX; stop++) {
     await page.keyboard.press('Tab');

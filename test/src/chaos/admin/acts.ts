@@ -9,21 +9,21 @@ import { HARMLESS_ACTS } from './harmless-acts.ts';
 import { copyFolder, Host } from './host.ts';
 import type { Site } from './site.ts';
 
-/** Returns what has happened, where its name does not say all. */
+/** An administrator action. It returns a description of what happened, if its name is not enough. */
 type Act = (site: Site, random: Random) => Promise<string | void>;
 
 /** A standby takes over within this time. */
 const SLOW_REBOOT_MS = 170_000;
-/** A clone waits two minutes for its origin, and most of them must remain for a start on a busy machine. */
+/** The clone's head start. A clone waits two minutes for the original host, which needs most of that time to start on a busy machine. */
 const HEAD_START_MS = 20_000;
 /** These give a clone its own host name, and hide the processes of production from it. */
 const NAMESPACES = ['--map-root-user', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const RENAME = ['sh', '-c', 'hostname clone && exec "$@"', 'sh'];
 
-/** Rounds begin with these in turn, so neighbours are of different sorts. */
+/** The actions. Consecutive rounds begin with consecutive actions, so adjacent actions are of different kinds. */
 export const ACTS = {
   'delete-object': deleteObjects((keys, random) => {
-    // Most objects are deltas, so the sort is drawn first.
+    // Choose the kind of object first, because most objects are deltas.
     const sorts = Map.groupBy(keys, (key) => key.replaceAll(/[\da-f]{4,}/g, ''));
     return keys.length === 0 ? [] : [random.pick(random.pick([...sorts.values()]))];
   }),
@@ -57,7 +57,7 @@ function deleteObjects(choose: (keys: readonly string[], random: Random) => read
   };
 }
 
-/** The clone has the cluster id, the keys and the heartbeat of production, and writes other keys. */
+/** Starts a clone of the production host. It has the same cluster id, credentials and heartbeat URL, but writes different etcd keys. */
 async function startClone(
   { host, clones, scratch, s3, owned }: Site,
   { hasState, isFirst = false }: { hasState: boolean; isFirst?: boolean },
@@ -87,12 +87,12 @@ async function startClone(
 async function revert({ host, image, safe }: Site, folder: '.' | 'home' | 'etcd'): Promise<void> {
   await host.whileDown(async () => {
     await copyFolder(join(image.disk, folder), join(host.disk, folder));
-    // The manual has earlier keys kept, and the product can only answer for the one that its settings name.
+    // Use the recovery key of the old disk. The manual says to keep earlier keys, and etcd-ops can check only the key in its settings.
     if (folder !== 'etcd') safe.recoveryKey = image.recoveryKey;
   });
 }
 
-/** Puts a new recovery key in the place of the old one, and takes no full snapshot. */
+/** Replaces the recovery key with a new one, without taking a full snapshot. */
 async function changeKey({ host, safe }: Site): Promise<void> {
   const before = await Identities.from({ texts: [{ name: 'safe', text: safe.recoveryKey }] });
   const next = await Identities.generate({ beside: before.recipients });

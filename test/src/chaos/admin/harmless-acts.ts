@@ -8,11 +8,11 @@ import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import { UNDER_NAME, type Host } from './host.ts';
 import type { Site } from './site.ts';
 
-/** The `etcd-ops` of an earlier release. Without it, no upgrade is drawn. */
+/** The path of an earlier release's `etcd-ops`. Without it, the drill tests no upgrades. */
 export const EARLIER_RELEASE = process.env['ETCD_OPS_TEST_EARLIER_RELEASE'];
-/** S3 refuses a host whose clock is wrong by 15 minutes, which is no longer harmless. */
+/** The largest clock skew that counts as harmless. S3 rejects a host whose clock is off by 15 minutes. */
 const SKEW_SECONDS_MAX = 600;
-/** A daemon has started and stored deltas, or stands by, after this time. */
+/** The time that a daemon needs to start and upload deltas, or to become a standby. */
 const RUN_MS = 40_000;
 
 /** Harmless actions. After any sequence of them, the backups must continue without manual intervention, and no operator may be paged. */
@@ -71,7 +71,7 @@ async function upgrade({ host }: Site): Promise<void> {
   }
 }
 
-/** Restores the backups on a spare host, and tries to set that up under the name of production. */
+/** Runs a recovery drill: restores the backups on a spare host, and tries to set up that host with the production cluster's name. */
 async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {
   const [dataDir, keyFile] = [scratch.file('rehearsed'), scratch.file('from-the-safe.txt')];
   await rm(dataDir, { recursive: true, force: true });

@@ -21,7 +21,7 @@ const NATS_SERVER = await findNatsServer();
 
 interface HostOptions {
   name: string;
-  /** It has the folders `etcd` and `home`. */
+  /** The host's disk, which contains the folders `etcd` and `home`. */
   disk: string;
   variables: Record<string, string>;
   /** A program that runs the daemon. */
@@ -37,7 +37,7 @@ export class Host implements AsyncDisposable {
   readonly configFile: string;
   /** The host name of the container in which the next daemon starts. */
   container: string | undefined;
-  /** An earlier release, as which the next daemon starts. */
+  /** The executable of an earlier release, which the next daemon runs. */
   executable: string | undefined;
   readonly #options: HostOptions;
   readonly #runs: RunningCli[] = [];
@@ -74,7 +74,7 @@ export class Host implements AsyncDisposable {
     return peer;
   }
 
-  /** Makes the wall clock of etcd-ops on this machine wrong by so much, also in the running daemon. */
+  /** Shifts the wall clock that etcd-ops sees on this host, including in the running daemon. */
   async setClock(clockOffsetMs: number): Promise<void> {
     await writeFile(join(this.disk, 'faults.json'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
   }
@@ -87,7 +87,7 @@ export class Host implements AsyncDisposable {
     const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
     const { container, executable } = this;
     const { through = container === undefined ? [] : [...UNDER_NAME, container] } = this.#options;
-    // Another release keeps its own tools, except for nats-server: as the changelog says, an older one must not get a newer one's files.
+    // Another release uses its own tools, but the current nats-server. An older nats-server must not open the files of a newer one.
     const env = executable === undefined ? {} : { ETCD_OPS_TOOLS_DIR: '', ETCD_OPS_NATS_SERVER: NATS_SERVER };
     const words = ['snapshot', '--config', this.configFile, ...flags];
     this.#runs.push(this.#shell().start(words, { through, executable, env }));

@@ -10,13 +10,13 @@ import { copyFolder } from './host.ts';
 import { startSite, type Site } from './site.ts';
 
 const STATUS_PAUSE_MS = 100_000;
-/** Backups that have stopped in silence refute a claim only after the stated time, so two heartbeats must fit behind that. */
+/** How long a round watches. Backups that stop silently contradict a heartbeat only after the stated lag, so this adds two heartbeats. */
 const WATCH_MS = STATED_LAG_MS + 60_000;
-/** The heartbeat comes every 30 s. */
+/** The heartbeat counts as stopped after this time. It is normally sent every 30 s. */
 const SILENCE_MS = 90_000;
 /** After a clock was set back, this warning is true until the clock has caught up, which may take longer than a round. */
 const FUTURE_DATES = /dated in the future/;
-/** No act corrects a clock, so a large step rightly stays a problem until the round ends. */
+/** Matches the problem of a large clock step. No action corrects the clock, so this problem is expected until the round ends. */
 const LARGE_STEP = /the clock is off by -?(?:[6-9]\d|\d{3}) s/;
 
 export interface Outcome {
@@ -56,7 +56,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       const justified = ['future-dates', ...(isSkewed ? ['clocks-differ'] : [])];
       await expectHealthy({ targets, run: (words) => active.run(words), justified });
     }
-    // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
+    // Check the clone's role directly. Another alarm may suppress the clone's heartbeat, so the oracle would have nothing to check.
     if (/writes nothing to the repository|daemon +on clone/.test(transcript.at(-1)!)) {
       findings.push('a clone has displaced production');
     }
@@ -76,7 +76,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
   };
 }
 
-/** Sets production up, and takes the image of its disk. A product that never calls the heartbeat fails here. */
+/** Sets up the production host, and takes an image of its disk. Fails if etcd-ops never sends a heartbeat. */
 async function install(site: Site): Promise<void> {
   const { host, image, safe } = site;
   const awaitHeartbeat = (sinceMs: number) => eventually(() => hasHeartbeat(site, sinceMs), { timeoutMs: WATCH_MS });
@@ -89,7 +89,7 @@ async function install(site: Site): Promise<void> {
   await awaitHeartbeat(Date.now());
 }
 
-/** Returns whether the last `status` calls the backups well. */
+/** Runs the actions, and returns whether the last `status` reports healthy backups. */
 async function playActs(
   acts: readonly ActName[],
   site: Site,

@@ -7,7 +7,7 @@ import { DELTA_PERIOD_MS, Host } from './host.ts';
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
-/** Starts a bucket, a receiver, the host of production without backups, and the oracle that watches them. */
+/** Starts a bucket, a webhook receiver, the production host without backups, and the oracle that watches them. */
 export async function startSite(owned: AsyncDisposableStack) {
   const scratch = owned.use(tempDir('etcd-ops-admin-'));
   const s3 = owned.use(await startS3Bucket());
@@ -41,7 +41,7 @@ export async function startSite(owned: AsyncDisposableStack) {
     }
     return result;
   };
-  /** An earlier disk of production, and the key that its settings name. */
+  /** An earlier image of the production host's disk, and the recovery key that the settings on that disk refer to. */
   const image = { disk: scratch.file('image'), recoveryKey: '' };
   return { owned, scratch, s3, webhook, host, clones: [] as Host[], peers: [] as Host[], safe, image, oracle, init };
 }

@@ -11,7 +11,9 @@ export interface CheckOptions {
   compactions?: readonly number[];
   /** Rows up to this revision were compared before. */
   after?: number;
-  /** Redelivery of a task, a new owner and a scheduled full together take far less. */
+  /**
+   * The timeout until everything is restorable. A task redelivery, a change of owner and a scheduled full snapshot together take far less.
+   */
   settleMsMax?: number;
 }
 

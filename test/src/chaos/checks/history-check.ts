@@ -35,7 +35,7 @@ export class TickCheck {
     this.#world = world;
   }
 
-  /** A server that lost its tail assigns its sequences again. */
+  /** Reads the history from the start again, because a NATS server that has lost its last messages reuses their sequence numbers. */
   restart(): void {
     this.#after = 0;
   }

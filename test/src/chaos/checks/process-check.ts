@@ -9,7 +9,7 @@ import type { ServiceName, ServiceProcess } from '../world/service-process.ts';
 const MIB = 1024 * 1024;
 /** Node.js keeps some of the memory that a burst needed. */
 const RSS_SLACK = 1.25;
-/** DESIGN's budgets, for a store with hardly any keys. */
+/** The memory budgets from DESIGN.md, for an etcd with very few keys. */
 const RSS_BYTES_MAX: Record<ServiceName, number> = {
   scheduler: 200 * MIB,
   watcher: 200 * MIB,

@@ -112,7 +112,7 @@ export async function checkRows(world: ChaosWorld, inventory: Inventory, after: 
 }
 
 interface DeltaRows {
-  /** Revision key as hex to row. */
+  /** The rows by their revision key in hexadecimal. */
   rows: Map<string, Buffer>;
   covered: (main: number) => boolean;
 }

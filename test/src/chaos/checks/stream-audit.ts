@@ -39,7 +39,8 @@ export class StreamAudit implements AsyncDisposable {
   }
 
   /**
-   * Starts again from the beginning: a server that lost its tail assigns its sequences again, and may repeat messages it had acknowledged.
+   * Reads the stream from the start again. A NATS server that has lost its last messages reuses their sequence numbers, and messages that
+   * it had acknowledged may be repeated.
    */
   async restart(): Promise<void> {
     await this.#end();

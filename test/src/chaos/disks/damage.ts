@@ -28,7 +28,9 @@ export interface Disk {
 const PAGE = 4096;
 const SECTOR = 512;
 
-/** Each returns an index that the database is still known to have applied, or undefined if nothing of it need be usable. */
+/**
+ * Ways to damage a database. Each returns an index that the database has certainly applied, or undefined if it may be entirely unusable.
+ */
 export const DATABASE_DAMAGE = {
   none: ({ flushes }) => flushes.at(-1)!.index,
   /** The disk confirmed commits that it never wrote. */

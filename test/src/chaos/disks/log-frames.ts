@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The judge's own reading of a log before its damage. Source: etcd server/storage/wal/encoder.go and walpb/record.proto. */
+/** A WAL frame, as the drill parses it before damaging the log. Source: etcd server/storage/wal/encoder.go and walpb/record.proto. */
 export interface Frame {
   path: string;
   offset: number;

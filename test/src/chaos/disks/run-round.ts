@@ -21,7 +21,7 @@ export interface Outcome {
 const TOKEN = 'disks';
 const MEGABYTE = 1_000_000;
 
-/** Runs a cluster under writes, cuts its power, damages its files, follows the advice of etcd-ops, and judges the cluster that results. */
+/** Runs a cluster under writes, cuts its power, damages its files, follows the advice of etcd-ops, and checks the resulting cluster. */
 export async function runRound(round: Round): Promise<Outcome> {
   await using scratch = tempDir();
   const site = new Site(round, await planMembers(round.members.length, scratch.path), scratch.path);
@@ -32,7 +32,7 @@ export async function runRound(round: Round): Promise<Outcome> {
     const allowed = states.findLastIndex(({ index }) => index <= allowedIndex);
     const { dataDir, said } = await site.repair();
     if (dataDir === undefined) {
-      // An empty cluster is no state worth restoring.
+      // Restoring nothing is acceptable if only the empty initial state could be recovered.
       if (allowed > 0) site.findings.push(`nothing was restored, although state ${allowed} can be proved`);
       return site.outcome('nothing');
     }
@@ -80,7 +80,7 @@ class Site {
   }
 
   async start(members = this.plans) {
-    // A member alone cannot lose an election, so it need not wait for one.
+    // A single member cannot lose an election, so it can use short timeouts.
     const timing = members.length === 1 ? ['--heartbeat-interval=20', '--election-timeout=100'] : [];
     const extraFlags = [...timing, `--snapshot-count=${this.#round.seed % 3 === 0 ? 10_000 : 20}`];
     return await startEtcd({ version: this.#round.version, members, token: TOKEN, extraFlags });
@@ -192,7 +192,7 @@ class Site {
     await this.#mustRun(['restore', '--from-file', file, '--data-dir', dataDir, ...member], {});
   }
 
-  /** A put makes etcd 3.4 store its index, and a request for the hash makes every version commit. */
+  /** Makes etcd write its database to disk. A put makes etcd 3.4 store its index, and a hash request makes every version commit. */
   async #flush(endpoints: readonly string[]): Promise<void> {
     await this.workload.put();
     for (const [at, endpoint] of endpoints.entries()) {

@@ -1,8 +1,8 @@
 import type { Random } from '@etcd-ops/core';
 
-/** A state that the cluster had. The drill speaks to etcd through its JSON gateway, so the judge shares no code with what it judges. */
+/** A state that the cluster had. The drill uses etcd's JSON gateway, so that it shares no code with etcd-ops. */
 export interface ClusterState {
-  /** The raft entry that led to it. */
+  /** The index of the raft entry that produced this state. */
   index: number;
   /** All keys with their values, versions, revisions and leases, and all users with their roles. */
   content: string;
@@ -111,7 +111,7 @@ export class Workload {
     this.states.push({ index: Number(raftIndex), content: describe(this.#keys, this.#users) });
   }
 
-  /** Draws a request, and applies it to the model. */
+  /** Generates a random request, and applies it to the model. */
   #draw(): Request {
     const kind = this.#random.integer(1, 100);
     if (kind <= 40) {
@@ -137,7 +137,7 @@ export class Workload {
     return ['auth/user/add', { name: `user${this.#count}`, options: { no_password: true } }];
   }
 
-  /** A transaction as Kubernetes sends it. Some of them lose their comparison, and write nothing. */
+  /** Returns a transaction like those that Kubernetes sends. In some of them the comparison fails, so they write nothing. */
   #compareAndSwap(): Request {
     const key = this.#key();
     const isLost = this.#random.integer(1, 5) === 1;

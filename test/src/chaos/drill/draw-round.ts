@@ -9,16 +9,18 @@ const OF_MEMBERS = ['killed', 'wiped', 'frozen', 'isolated', 'unreachable', 'dam
 const OF_CLUSTER = ['full', 'alarm', 'balancer', 'proxy', 'client-expired'] as const;
 export const FAULT_KINDS = [...OF_MEMBERS, ...OF_CLUSTER] as const;
 /**
- * Mistakes by hand, each of one member. `forced`: started with --force-new-cluster, out of reach of the others. `removed`: taken out of the
- * cluster while it is cut off, so it runs on. `rejoined`: added anew, and started with the state `new`. `alone`: wiped, and started with the
- * state `new` as its only member.
+ * Operator mistakes, each affecting one member:
+ * - `forced`: it is started with --force-new-cluster while the other members cannot connect to it.
+ * - `removed`: it is removed from the cluster while it is cut off, so it keeps running.
+ * - `rejoined`: it is added again, and started with the cluster state `new`.
+ * - `alone`: it is wiped, and started with the cluster state `new` as the only member.
  */
 export const MISTAKES = ['forced', 'removed', 'rejoined', 'alone'] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number] | (typeof MISTAKES)[number];
 
 export interface Fault {
   kind: FaultKind;
-  /** Names; empty for a fault of the cluster. */
+  /** The names of the affected members. The list is empty for a fault of the whole cluster. */
   members: string[];
 }
 
@@ -46,7 +48,7 @@ const NOT_TOGETHER: readonly (readonly FaultKind[])[] = [
 
 const MISTAKE_SHARE = 0.2;
 
-/** Draws a cluster and one or two faults. The same seed and versions give the same round. */
+/** Chooses a cluster and one or two faults at random. The same seed and versions give the same round. */
 export function drawRound(seed: number, versions: readonly string[]): Round {
   const random = new Random(seed);
   if (random.fraction() < MISTAKE_SHARE) return drawMistake(random.integer(0, 2 ** 31), versions);
@@ -78,13 +80,13 @@ export function drawRound(seed: number, versions: readonly string[]): Round {
   return { version: random.pick(versions), size, faults, leader, isDropping, repairsHosts };
 }
 
-/** Draws a mistake by hand. A cluster of five may have lost another member, too, which leaves it a quorum. */
+/** Chooses an operator mistake at random. A cluster of five may also have lost another member, which still leaves a quorum. */
 export function drawMistake(seed: number, versions: readonly string[]): Round {
   const random = new Random(seed);
   const size = random.pick([3, 3, 5]);
   const names = memberNames(size);
   const member = random.pick(names);
-  // Each four rounds in a row have all of them.
+  // Any four consecutive rounds cover all four mistakes.
   const faults: Fault[] = [{ kind: MISTAKES[seed % MISTAKES.length]!, members: [member] }];
   if (size === 5 && random.fraction() < 0.5) {
     const other = random.pick(names.filter((name) => name !== member));
@@ -94,7 +96,7 @@ export function drawMistake(seed: number, versions: readonly string[]): Round {
   return { version: random.pick(versions), size, faults, leader: random.pick(names), isDropping, repairsHosts };
 }
 
-/** Draws until a majority is gone for good, which only one round in twenty has by chance. */
+/** Generates rounds until one loses a majority permanently, which only about one random round in twenty does. */
 export function drawLostQuorum(seed: number, versions: readonly string[]): Round {
   for (const random = new Random(seed); ;) {
     const round = drawRound(random.integer(0, 2 ** 31), versions);
@@ -111,7 +113,7 @@ export function hasFault({ faults }: Round, ...kinds: FaultKind[]): boolean {
   return faults.some(({ kind }) => kinds.includes(kind));
 }
 
-/** The members that one of these faults strikes. */
+/** Returns the members that are affected by any of these kinds of fault. */
 export function struckBy({ faults }: Round, ...kinds: FaultKind[]): string[] {
   return faults.flatMap(({ kind, members }) => (kinds.includes(kind) ? members : []));
 }

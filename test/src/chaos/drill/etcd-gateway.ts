@@ -1,4 +1,4 @@
-/** The drill asks etcd through its JSON gateway, so that the judge shares no code with what it judges. */
+/** The drill queries etcd through its JSON gateway, so that it shares no code with etcd-ops. */
 
 export interface Header {
   cluster_id: string;

@@ -13,7 +13,7 @@ export interface HostOptions {
   directory: string;
   ports: readonly number[];
   flags: readonly string[];
-  /** For clients. */
+  /** The certificate that the member presents to clients. */
   certificate: CertificateFiles | undefined;
   /** Whether its traffic passes relays, which can cut it. */
   hasRelays: { clients: boolean; peers: boolean };
@@ -34,7 +34,7 @@ export class Host {
   readonly dataDir: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  /** Only the drill knows this way in, which no fault cuts. */
+  /** A direct URL that only the drill uses. No fault affects it. */
   readonly directUrl: string;
   readonly certificate: CertificateFiles | undefined;
   membership: Membership | undefined;
@@ -82,7 +82,7 @@ export class Host {
     return this.#process?.running === true;
   }
 
-  /** Whether its etcd runs and gets time to work. */
+  /** Whether this host's etcd is running and not frozen. */
   get isAwake(): boolean {
     return this.isRunning && !this.isFrozen;
   }
@@ -103,7 +103,7 @@ export class Host {
       env: { ...plainEnvironment(), GOMAXPROCS: '1' },
     });
     this.#process = started;
-    // A relay in front of a stopped etcd would look like a running one.
+    // Close the relays when etcd exits, because an open relay would make etcd appear to be running.
     void started.exited.then(() => this.#process === started && this.#closeRelays());
     await this.#peerRelay?.open();
     if (this.clients !== 'refused') await this.#clientRelay?.open();
@@ -142,7 +142,7 @@ export class Host {
     if (clients !== 'refused' && this.isRunning) await this.#clientRelay?.open();
   }
 
-  /** After a change of the network between members. */
+  /** Resets the peer connections, after a change of the network between members. */
   resetPeers(): void {
     this.#peerRelay?.reset();
   }
@@ -167,7 +167,7 @@ export class Host {
       `--initial-cluster-state=${state}`,
       '--logger=zap',
       '--log-level=warn',
-      // Idle members of many rounds at once would otherwise take a quarter of the processor time.
+      // Send fewer heartbeats. The idle members of many parallel rounds would otherwise use a quarter of the CPU time.
       '--heartbeat-interval=300',
       '--election-timeout=1500',
       // Only processes are killed, so the page cache is as good as a disk.

@@ -11,7 +11,7 @@ import type { Verdict } from './verdict.ts';
 const PROBLEM = { forced: 'split', alone: 'split', removed: 'member-removed', rejoined: 'member-foreign' } as const;
 const WRONG_CLUSTER = 8;
 
-/** Judges what the commands say of a mistake by hand, before anything is repaired. Of a split, the operator then keeps one side. */
+/** Checks what the commands report about an operator mistake, before any repair. After a split brain, the operator then keeps one side. */
 export async function judgeMistake(site: Site, operator: Operator, findings: string[]): Promise<void> {
   const kind = MISTAKES.find((one) => hasFault(site.round, one));
   if (kind === undefined) return;

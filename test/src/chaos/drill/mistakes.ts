@@ -66,7 +66,7 @@ async function awaitServing({ directUrl }: Host): Promise<void> {
   await eventually(async () => (await servingCluster(directUrl)) !== undefined, PATIENCE);
 }
 
-/** A request that timed out may have been applied, so the list decides. */
+/** Changes the membership, and checks the result in the member list, because a request that timed out may still have been applied. */
 async function changeMembers(
   { hosts }: Site,
   host: Host,

@@ -10,18 +10,18 @@ import { settledTruth } from './truth.ts';
 import type { Advice, Verdict } from './verdict.ts';
 
 const COMMAND_MS_MAX = 300_000;
-/** A failed command can name the next one, and that one a third. */
+/** The maximum number of commands in a row, when each failed command suggests the next one. */
 const CHAIN_MAX = 4;
 const WAIT_MS = 3_000;
 
-/** What `members` answered: a verdict, or only a failure when no endpoint does. */
+/** The result of `members`: a verdict, or a failure if no endpoint responds. */
 export type Report = { verdict: Verdict } | { failure: string };
 
 /** Simulates an operator who knows nothing about the faults, and only follows the commands and instructions that etcd-ops prints. */
 export class Operator {
   /** Commands, their output, and the work on the hosts. */
   readonly transcript: string[] = [];
-  /** The same in short. */
+  /** A short form of the transcript. */
   readonly steps: string[] = [];
   /** Repairs that failed. */
   failures = 0;
@@ -65,7 +65,7 @@ export class Operator {
     return true;
   }
 
-  /** Stops the other side of a split, repairs the network, and lets its members join. */
+  /** Resolves a split brain: stops the other side, repairs the network, and lets the members of that side rejoin. */
   async keepSide({ stop, command }: NonNullable<Advice['choices']>[number]): Promise<void> {
     const site = this.#site;
     this.#note(`by hand: stop ${stop.join('+')}`);
@@ -75,7 +75,7 @@ export class Operator {
     await this.#repair(command);
   }
 
-  /** The same for the message of a command that failed. */
+  /** Like `follow`, but for the error message of a failed command. */
   async followFailure(stderr: string): Promise<boolean> {
     if (/ETCD_TLS/.test(stderr)) return await this.#doByHand('fix-access', []);
     const command = commandIn(remedyIn(stderr));
@@ -86,7 +86,7 @@ export class Operator {
     return command !== undefined;
   }
 
-  /** Returns whether that changed anything. Without names it concerns all hosts. */
+  /** Performs a manual step on the named hosts, or on all hosts if none is named. Returns whether anything changed. */
   async #doByHand(id: string, names: readonly string[]): Promise<boolean> {
     const site = this.#site;
     const hosts = site.hosts.filter(({ name }) => names.length === 0 || names.includes(name));
@@ -192,7 +192,7 @@ export class Operator {
     return await running;
   }
 
-  /** What the commands for a host do. The member gets a machine that works: a new one, if need be. */
+  /** Simulates the commands that start a member on its host. If the host is broken, the member gets a new one. */
   async #startAnew(host: Host, settingsFile: string, data: string | undefined): Promise<void> {
     const site = this.#site;
     const settings = parse(await readFile(settingsFile, 'utf8')) as Record<string, string>;

@@ -12,11 +12,11 @@ import { hasFirstPairs, settledTruth, type Truth } from './truth.ts';
 import { contradictions } from './verdict.ts';
 import { Writes, type Write } from './writes.ts';
 
-/** Two faults need at most four repairs; the rest is for waiting. */
+/** The maximum number of inspections. Two faults need at most four repairs, and the remaining inspections allow for waiting. */
 const INSPECTIONS_MAX = 10;
 /** A command may fail in order to name the next step, but not again and again. */
 const FAILURES_MAX = 4;
-/** Advice that leads nowhere is asked for once more: members take some seconds to notice a fault. */
+/** If the advice changes nothing, the drill asks once more, because members take a few seconds to notice a fault. */
 const IDLE_INSPECTIONS_MAX = 2;
 const IDLE_MS = 6_000;
 
@@ -29,7 +29,7 @@ export interface RoundResult {
   transcript: string[];
 }
 
-/** Builds a cluster, lets the faults strike, has the operator follow the advice, and judges every verdict and the end. */
+/** Builds a cluster, injects the faults, lets the operator follow the advice, and checks every verdict and the final state. */
 export async function runRound(round: Round, data: FirstData): Promise<RoundResult> {
   await using site = await Site.plan(round);
   await using writes = new Writes(site.hosts);
@@ -69,7 +69,7 @@ export async function runRound(round: Round, data: FirstData): Promise<RoundResu
   };
 }
 
-/** Elsewhere the repairs take the only backup that they use, and a second one would double the work of a round. */
+/** Returns whether the round needs a backup in advance. In other rounds, the repairs take their own, and a second would double the work. */
 function needsBackup(round: Round): boolean {
   const struck = round.faults.flatMap(({ members }) => members);
   return struck.length * 2 > round.size || hasFault(round, 'damaged', 'behind', 'alarm');
@@ -93,7 +93,7 @@ async function followAdvice(site: Site, operator: Operator, findings: string[]):
   throw new Error(`the advice has not ended after ${INSPECTIONS_MAX} steps`);
 }
 
-/** A verdict counts as wrong when it is repeated: on a busy machine, an election can fall between the two looks at the truth. */
+/** Checks a verdict against the real state. It counts as wrong only if it is repeated, because an election can happen during the check. */
 async function inspectAndJudge(
   site: Site,
   operator: Operator,

@@ -22,12 +22,12 @@ const QUOTA_BYTES = 4 * 1024 * 1024;
 const FILLER = 'x'.repeat(200_000);
 const START_MS_MAX = 120_000;
 
-/** The hosts of one round, and what stands in front of them. */
+/** The hosts of one round, and any load balancer or proxy in front of them. */
 export class Site implements AsyncDisposable {
   readonly round: Round;
   readonly scratch = tempDir('etcd-ops-drill-');
   readonly hosts: readonly Host[];
-  /** The operator's. */
+  /** The operator's client certificate. */
   certificate: CertificateFiles | undefined;
   /** Whether the operator knows the addresses of the members behind a balancer or proxy. */
   knowsMembers = false;
@@ -93,7 +93,7 @@ export class Site implements AsyncDisposable {
     return this.hosts.find((host) => host.name === name);
   }
 
-  /** etcd reads its certificate anew for each handshake. */
+  /** Renews a host's certificate. No restart is needed, because etcd rereads its certificate for each handshake. */
   renewCertificateOf(host: Host): void {
     if (this.#expired.delete(host)) this.#install(host, this.#valid!);
   }
@@ -109,7 +109,7 @@ export class Site implements AsyncDisposable {
     await this.#awaitServing(hosts);
   }
 
-  /** Lets the other faults strike. */
+  /** Injects the faults that were not already present at the start. */
   async strike(): Promise<void> {
     const { round } = this;
     const struck = (kind: Parameters<typeof struckBy>[1]): Host[] =>
@@ -178,7 +178,7 @@ export class Site implements AsyncDisposable {
     });
   }
 
-  /** Afterwards every disk holds all writes so far, so that the drill knows what survives the loss of some. */
+  /** Waits until every disk has all writes so far, so that the drill knows what survives the loss of some disks. */
   async #awaitSameIndex(): Promise<void> {
     await patiently(async () => {
       const statuses = await Promise.all(this.hosts.map(({ directUrl }) => ask(directUrl, 'maintenance/status')));
@@ -203,7 +203,7 @@ export class Site implements AsyncDisposable {
     });
   }
 
-  /** Like a balancer with health checks by TCP, it gives each connection to the next member that accepts one. */
+  /** Starts a load balancer that sends each connection to the next member that accepts it, like one with TCP health checks. */
   async #startBalancer(): Promise<void> {
     let count = 0;
     const target = (): number | undefined => {

@@ -21,7 +21,7 @@ export interface Verdict {
   advice: Advice[];
 }
 
-/** Returns what a verdict says against the truth. `unknown` contradicts nothing. */
+/** Returns the statements of a verdict that contradict the real state. `unknown` contradicts nothing. */
 export function contradictions({ verdict, members }: Verdict, truth: Truth): string[] {
   const { hasQuorum, alarms } = truth;
   const found: string[] = [];

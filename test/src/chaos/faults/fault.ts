@@ -10,7 +10,7 @@ export interface FaultTools {
   ticks: TickCheck;
 }
 
-/** One fault with all its parameters chosen: a round is written down before it runs. */
+/** A fault with all its parameters chosen. A round is planned completely before it runs. */
 export interface PlannedFault {
   /** Start, relative to the start of the round, and duration. */
   atMs: number;
@@ -22,7 +22,7 @@ export interface PlannedFault {
   end?: (tools: FaultTools) => Promise<void> | void;
 }
 
-/** The seed determines the target, even in a world with fewer of them. */
+/** Plans a fault. The seed determines the target, even in a test world with fewer possible targets. */
 export type FaultMaker = (
   random: Random,
   world: ChaosWorld,

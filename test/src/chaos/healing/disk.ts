@@ -5,11 +5,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
-/** Only a limit: a tmpfs takes memory as it is written. */
+/** The size is only a limit, because a tmpfs allocates memory as it is written. */
 const SIZE = 'size=4g';
 const FILLER = Buffer.alloc(8 * 1024 * 1024);
 
-/** Makes a folder a file system of its own. The process must have its own mount namespace, which `bin/chaos` gives it. */
+/** Mounts a separate file system on a folder. The process needs its own mount namespace, which `bin/chaos` provides. */
 export async function mountDisk(path: string, size = SIZE): Promise<AsyncDisposable> {
   await mkdir(path, { recursive: true });
   await run('mount', ['-t', 'tmpfs', '-o', `${size},mode=700`, 'none', path]);
@@ -20,7 +20,7 @@ export async function resizeDisk(path: string, size = SIZE): Promise<void> {
   await run('mount', ['-o', `remount,${size}`, path]);
 }
 
-/** Keeps such a disk full for a time, like another program that takes whatever becomes free. */
+/** Keeps a mounted disk full for a time, like another program that uses any space that becomes free. */
 export async function fillDisk(path: string, ms: number): Promise<void> {
   const { blocks, bfree, bsize } = await statfs(path);
   await resizeDisk(path, `size=${(blocks - bfree) * bsize + FILLER.length}`);

@@ -1,10 +1,10 @@
 import { Random } from '@etcd-ops/core';
 import { SERVICE_NAMES } from '../world/service-process.ts';
 
-/** These strike one of the two stores, and one of the two etcds. */
+/** Faults that affect one of the two stores. The etcd faults likewise affect one of the two etcds. */
 export const STORE_FAULTS = ['store refuses', 'store is silent', 'store is slow'] as const;
 export const ETCD_FAULTS = ['etcd down', 'etcd frozen', 'etcd is slow'] as const;
-/** These strike the only NATS, or one of three nodes. */
+/** Faults that affect the only NATS server, or one of three nodes. */
 export const NATS_FAULTS = ['NATS down', 'NATS frozen'] as const;
 const DISK_FAULTS = ['NATS disk full', 'spool disk full'] as const;
 const OTHER_FAULTS = [...STORE_FAULTS, ...ETCD_FAULTS, ...NATS_FAULTS, 'service down', 'service frozen'] as const;
@@ -14,7 +14,7 @@ export type Layout = (typeof LAYOUTS)[number];
 
 export interface Fault {
   kind: (typeof DISK_FAULTS | typeof OTHER_FAULTS)[number];
-  /** Which process of a fleet the faults of a service strike. */
+  /** The fleet process that the service faults affect. */
   service: string;
   fromSeconds: number;
   toSeconds: number;
@@ -23,14 +23,14 @@ export interface Fault {
 export interface Round {
   layout: Layout;
   natsVersion: string;
-  /** The index of the NATS node that faults strike. */
+  /** The index of the NATS node that the faults affect. */
   natsNode: number;
-  /** How many clusters have both the store and the etcd that faults strike. */
+  /** How many clusters use both the affected store and the affected etcd. */
   clusters: number;
   faults: Fault[];
   /** When the daily full snapshot and the daily test restore are due. */
   tickSeconds: number;
-  /** The writes end with the faults, so that no later change can repair anything. */
+  /** If true, the writes stop when the faults end, so that no later change can repair anything. */
   fallsQuiet: boolean;
 }
 
@@ -41,7 +41,7 @@ interface DrawOptions {
   hasDisks: boolean;
 }
 
-/** Layouts, versions and the two sorts of faults take turns by the number of the round. All else follows from the seed. */
+/** Plans a round. The round number selects the layout, the version and the kind of faults in rotation. The seed determines the rest. */
 export function drawRound(seed: number, number: number, options: DrawOptions): Round {
   const random = new Random(seed * 10_000 + number);
   const { layout = LAYOUTS[(number - 1) % LAYOUTS.length]!, clusters, natsVersions, hasDisks } = options;

@@ -18,7 +18,7 @@ import type { Site, SiteCluster } from './site.ts';
 
 /** A change is stored within two default periods of deltas, and a requested job begins within ten seconds. */
 const BUDGET_MS = { delta: 20_000, full: 10_000, restore: 10_000 };
-/** When one of three nodes leaves or returns, NATS elects leaders, and clients reconnect. That time counts for no budget. */
+/** The time for NATS to elect leaders, and for clients to reconnect, when one of three nodes leaves or returns. Budgets exclude it. */
 const ELECTION_MS = 20_000;
 /** A node that hangs loses requests for `forMs`, and a task among them begins `lateMs` late (docs/operations/fleet.md). */
 const HANG = { forMs: 40_000, lateMs: 30_000 };

@@ -76,7 +76,7 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   const healed = new AbortController();
   owned.defer(() => healed.abort());
   const sampling = sampleUntouched(round, site, healed.signal);
-  // It is awaited only at the end of the round.
+  // Prevent an unhandled rejection, because the promise is awaited only at the end of the round.
   sampling.catch(() => undefined);
   await Promise.all(round.faults.map((fault) => strike(fault, site)));
   if (round.fallsQuiet) {
@@ -114,7 +114,7 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   };
 }
 
-/** It watches the main cluster, which every fault strikes. */
+/** Starts the oracle for the main cluster, which every fault affects. */
 function startOracle({ clusters, webhook }: Site): Promise<Oracle> {
   const { name, etcd, store } = clusters[0]!;
   return Oracle.start({ cluster: name, keys: etcd.keys, s3: store, webhook, deltaPeriodMs: MAIN_DELTA_PERIOD_MS });
@@ -134,7 +134,7 @@ async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' |
       if (findings.length === 0) pending.delete(cluster);
       else if (!isLast) break;
     }
-    // Only now, because a process takes the processor from the services.
+    // Run `status` only at this point, because starting a process takes CPU time from the services.
     if (findings.length === 0 || isLast) findings.push(...(await judgeStatus(site, due)));
     if (findings.length === 0 || isLast) return { findings, restarted, seconds: Math.round(ms / 1_000) };
   }

@@ -35,7 +35,7 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 export interface SiteCluster {
   name: string;
   etcd: { isStruck: boolean; endpoints: readonly string[]; keys: Keys };
-  /** Only `spec` leads through the faults. */
+  /** The cluster's store. Only access through `spec` is affected by the faults. */
   store: { isStruck: boolean; spec: StoreSpec; objects: ObjectStore; flags: string[]; bucket: S3Bucket['bucket'] };
 }
 
@@ -109,7 +109,7 @@ export async function startSite(round: Round) {
   };
 }
 
-/** Starts two etcds and two stores. `count` clusters have those that faults strike, and each other combination has one cluster. */
+/** Starts two etcds and two stores. `count` clusters use the affected etcd and store, and each other combination has one cluster. */
 async function startClusters(count: number, owned: AsyncDisposableStack) {
   const startRegion = async (isStruck: boolean) => {
     const server = owned.use(await startEtcd());

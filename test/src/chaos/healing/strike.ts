@@ -8,7 +8,9 @@ import type { Site } from './site.ts';
 const SLOW_MS = 1_500;
 const AWAKE_MS = 100;
 
-/** Lets one fault begin and end at its times. What it has killed, it starts again, except the private NATS, which is its daemon's task. */
+/**
+ * Starts and ends one fault at its planned times. Restarts whatever it has killed, except a private NATS, which its daemon must restart.
+ */
 export async function strike({ kind, service, fromSeconds, toSeconds }: Fault, site: Site): Promise<void> {
   await delay(fromSeconds * 1_000);
   const ms = (toSeconds - fromSeconds) * 1_000;

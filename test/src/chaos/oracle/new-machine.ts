@@ -2,15 +2,15 @@ import { writeFile } from 'node:fs/promises';
 import { initialClusterOf, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { Keys, runCliOk, UserShell, startS3Bucket, type S3Bucket, type StoredKey } from '../../fixture/index.ts';
 
-/** Rounds share the processor, and a command that is killed for its slowness would pass for a false claim. */
+/** A long timeout, because rounds share the CPU, and a command that is killed for being slow would look like a failed restore. */
 export const PATIENT_COMMAND = { timeoutMs: 420_000 };
 
-/** All that is left on the day after. */
+/** Everything that survives a disaster. */
 export interface Remains {
   objects: ReturnType<typeof copyObjects>;
-  /** It is absent for backups that are not encrypted. */
+  /** The recovery key. It is absent if the backups are not encrypted. */
   recoveryKey: string | undefined;
-  /** It is given only where the bucket has several clusters. */
+  /** The cluster name. It is set only if the bucket has several clusters. */
   cluster: string | undefined;
 }
 

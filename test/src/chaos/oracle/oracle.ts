@@ -11,9 +11,9 @@ import { copyObjects, restoreOnNewMachine, type Remains } from './new-machine.ts
 
 /** The manual promises a state that is no older than this and three periods of deltas. */
 export const STATED_LAG_MS = 240_000;
-/** A heartbeat may rest on a listing of the store that is this old. */
+/** A heartbeat may be based on a listing of the store that is this old. */
 const LISTING_AGE_MS_MAX = 20_000;
-/** `status` names the time at which it saw a revision, and a busy machine sees that late. */
+/** The tolerance for the times in `status`. It reports when a revision was seen, which can be late on a busy machine. */
 const OBSERVATION_LAG_MS = 10_000;
 
 export interface OracleOptions {
@@ -25,7 +25,7 @@ export interface OracleOptions {
   deltaPeriodMs: number;
   /** Returns the key that is in the safe now. */
   recoveryKey?: () => string;
-  /** It is needed where the bucket has several clusters. */
+  /** The cluster name. It is needed if the bucket has several clusters. */
   cluster?: string;
 }
 
@@ -63,7 +63,7 @@ export class Oracle implements AsyncDisposable {
     return new Oracle(options, await EtcdStates.follow(options.keys));
   }
 
-  /** Excuses the heartbeats whose evidence may be older than a deletion in the bucket. */
+  /** Records a deletion in the bucket, so that heartbeats that may be based on an earlier listing are not checked. */
   noteDeletion(): void {
     this.#deletedMs = Date.now();
   }
@@ -76,7 +76,7 @@ export class Oracle implements AsyncDisposable {
     return true;
   }
 
-  /** The times that `status` shows may from now on be too late by so much. */
+  /** Records that the times that `status` shows may from now on be ahead by this much. */
   noteClock(aheadMs: number): void {
     this.#clockAheadMs = Math.max(this.#clockAheadMs, aheadMs);
   }
@@ -134,7 +134,7 @@ export class Oracle implements AsyncDisposable {
   }
 }
 
-/** The daemons of an idle cluster renew only their own records, which is not worth another restore. */
+/** Returns true if only the daemons' own records have changed, as in an idle cluster. Another restore is then unnecessary. */
 function isSame(left: Remains, right: Remains): boolean {
   return (
     left.recoveryKey === right.recoveryKey &&

@@ -11,14 +11,14 @@ import { FAULTS, type Fault } from './ledger.ts';
 import type { RoundOptions } from './round.ts';
 import type { SiteOptions } from './site.ts';
 
-/** Each of these has lost writes in a release. */
+/** Combinations of three faults, each of which has lost writes in an earlier release. */
 const KNOWN_TRIPLES: Fault[][] = [
   ['store-refuses', 'disk-tight', 'etcd-lost'],
   ['store-refuses', 'etcd-lost', 'restart'],
   ['store-refuses', 'power-cut', 'compaction'],
 ];
 const PAIRS = FAULTS.flatMap((first) => FAULTS.filter((one) => one !== first).map((second) => [first, second]));
-/** The shell stays the first process, because Node reaps no orphans. All ends when this process does. */
+/** Runs a round in separate namespaces, which end with this process. A shell remains as PID 1, because Node does not reap orphans. */
 const APART = [
   ...['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'],
   ...['sh', '-c', '"$@"; exit', 'sh'],

@@ -15,7 +15,7 @@ export async function system(program: string, ...words: string[]): Promise<strin
   return (await promisify(execFile)(program, words)).stdout;
 }
 
-/** A machine with a name and processes of its own, on which the daemon is run as its unit would run it. */
+/** A simulated host with its own name and processes. It runs the daemon as the systemd unit would. */
 export class Host {
   readonly name: string;
   readonly disk: string;
@@ -58,7 +58,7 @@ export class Host {
     });
   }
 
-  /** Returns whether it has ended before the unit would kill it. */
+  /** Stops the daemon. Returns whether it exited before systemd would have killed it. */
   async stopDaemon(): Promise<boolean> {
     const { child, result } = this.#daemon!;
     this.#daemon = undefined;
@@ -100,7 +100,7 @@ export class Host {
     return [...words, '--config', join(this.#shell.home, 'config.yaml')];
   }
 
-  /** Boots the host if it is off, and returns the words that run a program on it. */
+  /** Boots the host if it is off, and returns the command prefix that runs a program on it. */
   async #enter(): Promise<string[]> {
     if (this.#firstProcess === undefined) {
       const parent = spawn('unshare', [

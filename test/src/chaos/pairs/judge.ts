@@ -3,12 +3,15 @@ import type { Write } from './ledger.ts';
 
 export interface Restored {
   output: string;
-  /** What an etcd serves from the result. It is absent if the command has failed. */
+  /** The keys that an etcd serves from the restored data. They are absent if the restore failed. */
   keys?: Write[];
 }
 
 export const STATES_LOSS = /ARE MISSING|had reached revision|More was captured|backups newer than this state/;
-/** The mere time of a daemon's last renewal does not count, because a complete restore may name that, too. */
+/**
+ * Matches a warning that changes may be missing. The time of a daemon's last renewal is not enough, because a complete restore may print
+ * it.
+ */
 const STATES_DOUBT = /MAY BE MISSING|may still be waiting for upload|last reached etcd/;
 
 export function findUnrestorable(
@@ -18,7 +21,7 @@ export function findUnrestorable(
   return revisions.filter((revision) => !ranges.some(({ from, to }) => from <= revision && revision <= to));
 }
 
-/** Judges a restore of the newest state. */
+/** Checks a restore of the newest state. */
 export function judgeNewest(writes: readonly Write[], owed: readonly number[], { keys, output }: Restored): string[] {
   if (keys === undefined) return ['rule 1: restore has failed'];
   const [got, last] = [Math.max(0, ...keys.map(({ revision }) => revision)), writes.at(-1)!.revision];
@@ -32,7 +35,7 @@ export function judgeNewest(writes: readonly Write[], owed: readonly number[], {
   return findings;
 }
 
-/** Judges a restore of one revision, which may be refused unless it is owed. */
+/** Checks a restore of one revision. The restore may be rejected, unless the revision is one that must be restorable. */
 export function judgeMoment(
   writes: readonly Write[],
   owed: readonly number[],

@@ -17,7 +17,7 @@ export interface Write {
   revision: number;
 }
 
-/** A stream of this size is no longer short, so its capture may pause on a tight disk. */
+/** A stream of this size counts as long, so its capture may pause when the disk is nearly full. */
 export const LONG_STREAM_BYTES = 8 * 2 ** 20;
 
 /**
@@ -67,7 +67,7 @@ export class Ledger {
     if (fault === 'compaction' || !this.hasEtcd) this.#inEtcd.clear();
   }
 
-  /** Notes that the hosts get the time to capture what etcd has. */
+  /** Records that the hosts have had enough time to capture all writes in etcd. */
   allowCapture(): void {
     this.#hasWriter ||= this.hasStore;
     const bytes = this.waiting.reduce((sum, { value }) => sum + value.length, 0);
@@ -77,7 +77,7 @@ export class Ledger {
     }
   }
 
-  /** Notes that they get the time to store it, too. */
+  /** Records that the hosts have also had enough time to upload the captured writes. */
   allowStoring(): void {
     this.allowCapture();
     if (!this.hasStore) return;

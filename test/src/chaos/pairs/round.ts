@@ -95,7 +95,7 @@ export class Round {
     const random = new Random(crc32(`${seed} ${this.#options.hosts} ${faults.join()} ${fault}`));
     this.#note(`${fault}: ${(await STRIKES[fault]({ site, host, random, findings: this.#findings })) ?? 'done'}`);
     ledger.noteFault(fault);
-    // Without etcd nothing new can wait, so the next fault follows while the last changes still do.
+    // Without etcd there are no new changes, so inject the next fault while the last changes are still in the backlog.
     if (fault === 'etcd-lost') return;
     await this.#write();
     const [isInTime] = await Promise.all([this.#allowStoring(), delay(SLOW_FAULTS.has(fault) ? EFFECT_MS : 0)]);
@@ -184,7 +184,7 @@ export class Round {
       : await this.#awaitCapture();
   }
 
-  /** The look into the hosts only ends the wait early. It has no part in the verdict. */
+  /** Waits for capture. Inspecting the hosts only ends the wait early, and does not affect the verdict. */
   async #awaitCapture(): Promise<boolean> {
     const last = this.#ledger.waiting.at(-1);
     if (last === undefined) return true;

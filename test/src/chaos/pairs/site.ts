@@ -14,7 +14,7 @@ import { copyObjects, PATIENT_COMMAND, type Remains } from '../oracle/new-machin
 import { Host, system } from './host.ts';
 
 export interface SiteOptions {
-  /** It keeps what `init` has set up. */
+  /** The folder that keeps the state that `init` has set up. */
   folder: string;
   hosts: number;
   renewMs: number | undefined;

@@ -15,7 +15,7 @@ interface Scene {
   findings: string[];
 }
 
-/** This is deep inside the reserve, and ample for etcd. */
+/** The free space of a tight disk. It is far below the reserved space, but ample for etcd. */
 const TIGHT_BYTES = 450 * 2 ** 20;
 
 const DAMAGES: Record<string, (path: string) => Promise<void>> = {
@@ -27,7 +27,7 @@ const DAMAGES: Record<string, (path: string) => Promise<void>> = {
   },
 };
 
-/** Each returns the variant that it has drawn, if it has several. */
+/** The functions that inject each fault. If a fault has several variants, its function returns the chosen variant. */
 export const STRIKES: Record<Fault, (scene: Scene) => Promise<string | void>> = {
   'store-refuses': async ({ site, random }) => {
     const refused = random.pick(['connections', 'writes']);

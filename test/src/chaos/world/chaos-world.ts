@@ -126,7 +126,9 @@ export class ChaosWorld implements AsyncDisposable {
     return this.#bus;
   }
 
-  /** For what reads on after each fault: a request that was lost with its server shows only by its timeout. */
+  /**
+   * The connection for checks that keep reading after each fault. A request that was lost with its server is noticed only by its timeout.
+   */
   get auditBus(): Bus {
     return this.#auditBus;
   }
@@ -227,7 +229,7 @@ export class ChaosWorld implements AsyncDisposable {
         store: { provider: 'Local', bucket: this.bucket },
         snapshots: { schedule: '*/15 * * * * *', deltaPeriodMs: 300 },
         retention: { policy: 'LimitBased', maxBackups: 6, gcPeriodMs: 2_000, graceMs: 0 },
-        // The load deletes whole ranges. Their pins would keep old chains, and the checks allow no hole between kept ones.
+        // Disable pins for the load's range deletions. The pins would keep old chains, and the checks allow no gap between retained chains.
         deletionAlarm: { pinsMax: 0 },
         defrag: { enabled: true, schedule: '7/20 * * * * *', minReclaimBytes: MIB },
         timeouts: { connectMs: 3_000, requestMs: 3_000, snapshotMs: 30_000, defragMs: 30_000 },

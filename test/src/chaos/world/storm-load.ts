@@ -16,11 +16,11 @@ export interface StormLoadOptions {
 
 const BURST_OPERATIONS = 32;
 const PAUSE_MS = 60;
-/** For tests, which share their machine with others. */
+/** A lighter load for tests, which share the machine with other tests. */
 export const LIGHT_LOAD = { pauseMs: 250 };
 const REQUEST_TIMEOUT_MS = 3_000;
 const LAST_BURSTS = 3;
-/** More than one message of the storm's NATS holds. */
+/** A value of this size does not fit into one message of the storm's NATS. */
 const LARGE_VALUE_BYTES = 100_000;
 
 /**

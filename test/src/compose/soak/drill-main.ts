@@ -71,7 +71,7 @@ async function runLevels(fleet: Fleet): Promise<void> {
   for (const { gauge, floors, verdict } of levels) console.log(`${verdict}: ${gauge}: ${floors.join(', ')}`);
   const faulty = levels.filter(({ verdict }) => verdict !== 'level').map(({ gauge }) => gauge);
   assert.ok(faulty.length === 0, `These do not level off: ${faulty.join(', ')}`);
-  // A fleet that has stopped working would be level, too.
+  // Check that tasks still succeed, because a fleet that has stopped working would also show steady resource usage.
   const { last } = (await readStatus(fleet)).find(({ cluster }) => cluster === CLUSTER)!;
   for (const kind of ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag']) {
     const done = last[kind];

@@ -27,7 +27,7 @@ export interface Level {
   verdict: 'level' | 'grows' | 'unknown';
 }
 
-/** Judges samples that were taken at even intervals. The first quarter is for warming up, and a single step is no leak. */
+/** Checks evenly spaced samples for leaks. The first quarter is a warm-up, and a single increase does not count as a leak. */
 export function judgeLevels(samples: readonly Sample[]): Level[] {
   const gauges = new Set(samples.flatMap((sample) => Object.keys(sample) as GaugeName[]));
   return [...gauges].map((gauge) => {

@@ -81,7 +81,7 @@ export async function startFleet(settings: string): Promise<Fleet> {
   if (settings === SPED_UP) replace('compose.yaml', 'sleep 60', 'sleep 3');
   writeFileSync(folder.file('outside.yaml'), OUTSIDE);
   const files = [folder.file('compose.yaml'), folder.file('outside.yaml')];
-  // A port of the engine's choice would change with a restart.
+  // Use a fixed port, because a port that the container engine chooses would change after a restart.
   const variables = { ETCD_OPS_IMAGE: IMAGE, ETCD_OPS_NATS_PORT: String((await freePorts(1))[0]) };
   const project = opened.use(composeProject(`etcd-ops-soak-${process.pid}`, files, variables));
   await project.run(['run', '--rm', '-T', 'setup'], UP_MS);

@@ -9,7 +9,9 @@ const VOLUMES: Readonly<Record<string, readonly string[]>> = {
   uploader: ['/spool', '/backups'],
   restorer: ['/spool', '/restored'],
 };
-/** It runs with BusyBox, too. Processes and files may vanish while it reads, and a zombie still has its status. */
+/**
+ * A script that lists processes, descriptors and files, also under BusyBox. They may vanish while it runs, and zombies are still listed.
+ */
 const LIST = `cat /proc/[0-9]*/status; printf 'Descriptor: 1 %s\\n' /proc/[0-9]*/fd/*; find "$@" -exec stat -c 'File: %s %n' {} +; true`;
 
 interface JetStreamReport {
