@@ -7,8 +7,8 @@ import { WRAPPER } from '../fixture/index.ts';
 import type { RunningUi } from './start-ui.ts';
 
 /**
- * Runs an offered line, or its words, in a shell on a host where no daemon is registered, and returns its output.
- * @param program Is put on the PATH.
+ * Runs a command that the console offers, given as a line or as words, on a host without a registered daemon. Returns its output.
+ * @param program The executable to put on PATH.
  */
 export async function runCopied(
   command: string | readonly string[],

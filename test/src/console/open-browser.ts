@@ -5,7 +5,7 @@ import { chromium, type Browser } from 'playwright-core';
 
 const UNPACKED = join(toolsDirectory(), 'deb', 'chromium', 'usr', 'lib');
 const UNPACKED_BROWSER = join(UNPACKED, 'chromium', 'chromium-headless-shell');
-/** The shell without a window starts faster; the whole browser serves as well. */
+/** The headless shell is preferred because it starts faster, but the full browser also works. */
 const NAMES = ['chromium-headless-shell', 'chromium'];
 
 function findBrowser(): string | undefined {

@@ -4,7 +4,7 @@ import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { startEtcd, type TempDir } from '@etcd-ops/test-kit';
 import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
 
-/** Names and values that a page must show as letters. */
+/** Markup for names and values, which a page must display as plain text. */
 export const MARKUP = '<img src=x onerror="document.title=1">';
 export const RIGHT_TO_LEFT = 'config/\u202Egnp.exe';
 export const BINARY = Buffer.from([0x00, 0xff, 0x2f, 0x80]);
@@ -16,7 +16,7 @@ const OBJECTS = 6;
 export interface ShopRepository {
   bucket: string;
   cluster: string;
-  /** A plain snapshot of the end. */
+  /** The path of a plain etcd snapshot of the final state. */
   snapshot: string;
   /** When the full snapshot was taken. The deletion came 38 minutes and 41 seconds later, and the last change after 50 minutes. */
   fullMs: number;

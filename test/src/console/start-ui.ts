@@ -29,7 +29,7 @@ export async function startWithUi(...flags: readonly string[]): Promise<RunningU
 export async function enterUi(started: RunningCli): Promise<RunningUi> {
   await using opened = new AsyncDisposableStack();
   const ui = opened.use(started);
-  // A command that ends by itself keeps its compiled code, which halves the start of the next one.
+  // Let the command exit cleanly. It then saves its compiled code, which halves the start time of the next command.
   opened.defer(async () => void (await Promise.race([ui.stop(), delay(STOP_MS_MAX, undefined, { ref: false })])));
   const link = await ui.until(() => /http:\S+\?\S+/.exec(ui.output())?.[0] ?? false);
   const { origin } = new URL(link);

@@ -20,7 +20,7 @@ export function missingForChart(): string | undefined {
 }
 
 export interface Clients {
-  /** Both return the standard output, and fail with the error output. */
+  /** `kubectl` and `helm` return the standard output. On failure, they throw an error that contains the standard error. */
   kubectl: (...args: string[]) => Promise<string>;
   helm: (...args: string[]) => Promise<string>;
   /** Installs or upgrades the release `etcd-ops`. */

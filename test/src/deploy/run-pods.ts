@@ -26,7 +26,7 @@ const OF_IMAGE = {
   MALLOC_MMAP_THRESHOLD_: '131072',
   MALLOC_TRIM_THRESHOLD_: '131072',
 };
-/** Without a volume, nothing can be written there. */
+/** Paths that are not writable in a container unless a volume is mounted there. */
 const READ_ONLY = ['/state', '/spool', '/tmp'].map((path) => [path, `/dev/null${path}`] as const);
 
 interface Probe {
@@ -107,7 +107,7 @@ export class PodRunner implements AsyncDisposable {
    * once.
    */
   readonly #podNames = new Map<string, string>();
-  /** Apart from those of other test processes, because the pods keep their ports. */
+  /** A loopback subnet that differs from those of other test processes, because the pods use their usual ports. */
   readonly #network = `127.${1 + ((process.pid >> 8) % 250)}.${process.pid % 256}`;
 
   constructor(kubernetes: TestKubernetes, directory: string) {
@@ -179,7 +179,7 @@ export class PodRunner implements AsyncDisposable {
     return this.#addresses.get(key)!;
   }
 
-  /** What DNS would answer. The names of pods come first, because they end in those of Services. */
+  /** Returns the DNS names of a namespace with their addresses. Pod names come first, because they end with Service names. */
   async #namesIn(namespace: string): Promise<Map<string, string>> {
     const pods = await this.#pods(namespace);
     for (const pod of pods) {
@@ -284,7 +284,7 @@ export class PodRunner implements AsyncDisposable {
       PATH: process.env['PATH'],
       HOME: home,
       ETCD_OPS_TOOLS_DIR: toolsDirectory(),
-      // Without it, each container compiles the program anew.
+      // Without the cache, each container would compile the program again.
       NODE_COMPILE_CACHE: serviceEnvironment()['NODE_COMPILE_CACHE'],
       ETCD_OPS_HTTP_HOST: this.#addressOf(pod),
     };

@@ -13,7 +13,7 @@ import { DAY_MS, PLACE, survivingBackups, type BackupSettings } from './survivin
 const COMPACTION_MS = 300_000;
 /** Retention keeps this many hashes recorded from etcd. */
 const WITNESSES_MAX = 10_000;
-/** The newest chain then has deltas of an hour, of five minutes and of ten seconds. */
+/** The time of day at which the backups end. It gives the newest chain deltas of an hour, of five minutes and of ten seconds. */
 const END_OF_DAY_MS = (14 * 60 + 39) * 60_000;
 
 export interface Age extends BackupSettings {

@@ -16,7 +16,7 @@ export interface LinkSettings {
 }
 
 export interface SeenRequest {
-  /** It is one more than the highest round trip that had been answered when the request came. */
+  /** The number of the request's round trip: one more than the highest round trip that had been answered when the request arrived. */
   roundTrip: number;
   method: string;
   url: string;

@@ -41,7 +41,7 @@ export async function runDistantJob(
     const started = startCli([name!, ...flags, ...(reads === 'nothing' ? [] : keyFlags), ...words], options);
     if (requests === undefined) {
       const { exitCode } = ({ stdout, stderr } = await started.result);
-      // `status` objects to backups that have ended yesterday.
+      // `status` is expected to report a problem, because the backups ended yesterday.
       if (exitCode !== 0 && name !== 'status') throw new Error(`${job.name} has failed:\n${stdout}${stderr}`);
       return;
     }

@@ -8,7 +8,7 @@ import type { WatchRows } from '@etcd-ops/etcd-client/testing';
 export interface FileRows {
   /** Revision key as hex to value. */
   rows: Map<string, Buffer>;
-  /** S and C. */
+  /** The snapshot's revision and its compact revision. */
   revision: number;
   compactRevision: number;
 }

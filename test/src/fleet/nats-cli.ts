@@ -12,7 +12,7 @@ export interface NatsOutput {
   text: string;
 }
 
-/** Runs it against a server. Its contexts and history stay below `home`. */
+/** Runs the NATS CLI against a server. Its contexts and history are kept below `home`. */
 export function runNats(cli: { path: string; url: string; home: string }, ...args: string[]): Promise<NatsOutput> {
   const env = { ...process.env, HOME: cli.home, XDG_CONFIG_HOME: cli.home, NO_COLOR: '1' };
   return new Promise((resolve) => {

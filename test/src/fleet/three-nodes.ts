@@ -35,7 +35,7 @@ export function startNodes(dir: string, options: { version: string; nkeySeed: st
 
 /** Returns the node that leads a stream. */
 export async function leaderOf(cluster: TestNatsCluster, bus: Bus, stream: string): Promise<TestNats> {
-  // A stalled node causes an election at any time.
+  // Retry, because a stalled node can cause an election at any time.
   return await eventually(async () => {
     const { cluster: group } = await (await bus.jsm()).streams.info(stream);
     return nodeOf(cluster, group?.leader);

@@ -3,7 +3,9 @@ import type { CliResult, Production, UserShell } from '../fixture/index.ts';
 
 export const configOf = ({ home }: UserShell): string => join(home, '.config', 'etcd-ops', 'config.yaml');
 
-/** Only this call has the keys of the bucket. The file is named, because that of root is in /etc. */
+/**
+ * Runs `init`, the only command that is given the bucket credentials. It names the configuration file, because root's default is in /etc.
+ */
 export async function runInit(production: Production, shell: UserShell, flags: readonly string[]): Promise<CliResult> {
   return await shell.run(['init', ...production.bucketFlags, '--config', configOf(shell), ...flags], {
     env: production.s3.variables,

@@ -54,7 +54,7 @@ function mibOf(quantity: string): number {
   return Number(count) * (unit === 'Gi' ? 1024 : 1);
 }
 
-/** A process that has just ended has no such line. */
+/** Reads the peak memory of a process. The value is missing if the process has just exited. */
 function peakMemory(pid: number): number {
   return 1024 * Number(/^VmHWM:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
 }

@@ -8,7 +8,7 @@ const MOUNT = ['-Urm', 'sh', '-c', 'mount -t tmpfs -o "size=$0" none "$1" && ech
 const AS_USER = ['unshare', '--map-user=1000', '--map-group=1000'];
 
 export interface PrivateDisk extends AsyncDisposable {
-  /** Where the disk is for commands that run `through` it. They are not root. */
+  /** The path of the disk for commands that are started with `through`. Those commands do not run as root. */
   readonly path: string;
   readonly through: readonly string[];
   /** Returns the path by which other processes reach a file of the disk. */

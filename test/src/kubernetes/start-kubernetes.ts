@@ -17,7 +17,7 @@ import {
 } from '@etcd-ops/test-kit';
 
 const TOKEN = 'a-token-of-this-test-alone';
-/** A machine with other work takes its time. */
+/** The startup timeout is long, to allow for a busy machine. */
 const START_TIMEOUT_MS = 240_000;
 
 export type KubernetesObject = Record<string, unknown> & {
@@ -97,7 +97,7 @@ export async function startKubernetes({
     ...['--cert-dir', certificates, '--token-auth-file', files.tokens, '--authorization-mode', 'RBAC'],
     ...['--service-account-issuer', 'https://kubernetes.default.svc', '--service-account-key-file', files.publicKey],
     ...['--service-account-signing-key-file', files.privateKey, '--service-cluster-ip-range', '10.96.0.0/24'],
-    // It would publish its own address, which must not be that of loopback.
+    // Otherwise the API server would publish its own address as an endpoint, and loopback addresses are not allowed there.
     ...['--endpoint-reconciler-type', 'none'],
     ...flags,
   ];
@@ -131,7 +131,7 @@ export async function startKubernetes({
   const startControllers = async (): Promise<void> => {
     if (manager !== undefined) return;
     const account = '/api/v1/namespaces/default/serviceaccounts/default';
-    // Its return shows that the controllers run.
+    // Delete the service account. If it is recreated, the controllers are running.
     await call('DELETE', account).catch(() => undefined);
     manager = await spawnGuarded(join(dirname(apiServer), 'kube-controller-manager'), managerFlags);
     await untilAnswered(manager, () => call('GET', account));

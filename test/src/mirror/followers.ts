@@ -12,7 +12,7 @@ export function etcdOpsMirror({ world, nats, target }: MirrorPlaces): Follower {
   ]);
 }
 
-/** The same with only the running source, like `etcdctl make-mirror`. */
+/** Runs `etcd-ops mirror` directly from the running source cluster, like `etcdctl make-mirror`. */
 export function etcdOpsMirrorFromCluster({ source, target }: MirrorPlaces): Follower {
   return followerOf(['--from-cluster', '--endpoints', source.url, '--to-endpoints', target.url]);
 }
@@ -22,7 +22,7 @@ function followerOf(flags: readonly string[]): Follower {
   return {
     start: () => mirror.start(),
     kill: async () => {
-      // Its next start would hide that a fault has ended it.
+      // Check the exit code, because a restart would hide that a fault made the mirror exit.
       const { exitCode = null, stderr } = (await mirror.stop('SIGKILL')) ?? {};
       if (exitCode !== null) throw new Error(`The mirror had ended by itself: ${stderr}`);
     },

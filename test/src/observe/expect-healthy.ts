@@ -51,7 +51,7 @@ export async function expectHealthy({ targets, run, justified = [] }: HealthView
     problems: problems.filter(({ id }) => !justified.includes(id)).map(({ id, message }) => `${id}: ${message}`),
     alerts: alerts.filter((alert) => !isJustified(alert)),
   }).toEqual({ problems: [], alerts: [] });
-  // A cluster of which nothing is known has no problem either.
+  // Make sure that `status` lists a cluster, because an empty result would also show no problems.
   expect(status.clusters.length).toBeGreaterThan(0);
   for (const { invariants } of status.clusters) expect(invariants).toMatchObject({ chain: 'yes', history: 'yes' });
 }

@@ -4,7 +4,7 @@ import { findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
 import { stringify } from 'yaml';
 
 const RULES = new URL('../../../deploy/prometheus/alerts.yml', import.meta.url);
-/** This outlasts the longest `for` of a rule, which is an hour, together with the ages of a quarter of an hour that rules compare. */
+/** How far ahead the rules are evaluated. It exceeds the longest `for` (one hour) plus the 15-minute ages that rules compare with. */
 const MINUTES = 90;
 
 /** One line of a page of metrics. `labels` is the text between its braces. */

@@ -15,7 +15,7 @@ import { untilServing } from '../fixture/index.ts';
 import { WAIT, type InstalledChart } from './installed-chart.ts';
 
 export const MEMBER_HOSTS = ['127.0.0.10', '127.0.0.11', '127.0.0.12'];
-/** Stands in for a kubelet, which keeps a pod until its containers have ended. */
+/** A finalizer that simulates the kubelet, which keeps a pod until its containers have exited. */
 const RUNNING = 'test.etcd-ops.io/running';
 const MOUNT = '/var/run/etcd';
 
@@ -27,7 +27,7 @@ export class EtcdNode implements AsyncDisposable {
   readonly #ports: number[];
   readonly #members = new Map<string, GuardedProcess>();
 
-  /** Of root, once authentication is on. */
+  /** The password of root, once authentication is enabled. */
   password: string | undefined;
 
   private constructor(chart: InstalledChart, namespace: string, tls: CertificateFiles, ports: number[]) {

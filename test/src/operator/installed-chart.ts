@@ -9,7 +9,7 @@ export const OWN_NAMESPACE = 'etcd-ops';
 export const ACCOUNT = { accessKeyId: 'AKIDOFTHEPLATFORM', secretAccessKey: 'first/secret+of-the-platform' };
 export const WAIT = { timeoutMs: 180_000, intervalMs: 200 };
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/${OWN_NAMESPACE}/leases/etcd-ops-operator`;
-/** So that no test waits for a period. */
+/** Short periods, so that no test has to wait for a default period. */
 export const QUICK = { ETCD_OPS_SECRETS_REFRESH_MS: '2000', ETCD_OPS_OPERATOR_STATUS_PERIOD_MS: '1000' };
 
 export interface Status {

@@ -1,4 +1,4 @@
-// bin/chaos packages: an administrator installs the RPM and the archive, each on a host without Node, nats-server and a way out.
+// bin/chaos packages: an administrator installs the RPM and the archive, each on a host without Node, nats-server or network access.
 //   drill-main.ts RPM ARCHIVE [LATER_RPM LATER_ARCHIVE]
 // Without later files, the upgrade installs the same ones again.
 import assert from 'node:assert/strict';

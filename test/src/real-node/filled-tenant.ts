@@ -91,7 +91,7 @@ export class FilledTenant {
     return await this.#platform.untilPhase(task, end);
   }
 
-  /** Accepts any reason, because near the quota that is `AlmostFull`. */
+  /** Waits until the backup is ready. It accepts any reason, because near the quota the reason is `AlmostFull`. */
   async untilReady(): Promise<void> {
     await this.#platform.until(this.backup, ({ conditions = [] }) =>
       conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),

@@ -61,8 +61,8 @@ export const NODE_ENVIRONMENT = {
 };
 
 /**
- * A host without a way out: its own network, processes, name, /var and /run, and its own changes to /etc. The other folders are those of
- * the machine.
+ * A simulated host without access to outside networks. It has its own network, processes, host name, /var and /run, and its own changes to
+ * /etc. It shares all other folders with the machine.
  */
 export interface NodeHost extends AsyncDisposable {
   /** Runs Bash in the root of the repository, and returns the standard output. Any command that fails is thrown, with both outputs. */

@@ -10,7 +10,7 @@ import { findFetched, findOnMachine, kubernetesVersion, versionOf } from './node
 
 /** The names are those of the manual and the examples, so that their commands run unchanged. */
 export const PRODUCT_IMAGE = imageNameOf(ROOT);
-/** It only sleeps, as the sandbox of each pod and as a workload of tests. */
+/** An image that only sleeps. It is the sandbox of each pod, and also a workload in tests. */
 export const PAUSE_IMAGE = 'registry.k8s.io/pause:test';
 const PRODUCT_USER = 1000;
 

@@ -1,4 +1,4 @@
-// bin/real-node: keeps a node up for people, or runs a command on the node that is up.
+// bin/real-node: keeps a node running for interactive use, or runs a command on the running node.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';

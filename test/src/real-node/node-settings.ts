@@ -50,7 +50,7 @@ cni = { bin_dir = "${cniPrograms}", conf_dir = "${cniSettings}" }
 
 function kubeadmSettings(): object[] {
   const apiVersion = 'kubeadm.k8s.io/v1beta4';
-  // On a busy machine a leader loses its lease, and ends.
+  // Disable leader election, because on a busy machine a leader would lose its lease and exit.
   const alone = { name: 'leader-elect', value: 'false' };
   return [
     {
@@ -61,7 +61,7 @@ function kubeadmSettings(): object[] {
         name: NODE_NAME,
         criSocket: CRI_SOCKET,
         taints: [],
-        // They ask for a service manager, a minimum of processors and the kernel's configuration.
+        // The preflight checks require a service manager, a minimum number of CPUs and the kernel's configuration.
         ignorePreflightErrors: ['all'],
         imagePullPolicy: 'Never',
       },

@@ -66,7 +66,7 @@ export async function servingCluster(hosts: SshHost[], tls: CertificateFiles, sh
     serving,
     keys: endpoints.map((endpoint) => new Keys({ endpoint }, tls)),
     repository: new Repository(BUCKET),
-    /** For backups. A recovery gets none of them. */
+    /** The flags with which backups connect to etcd. A recovery is not given them. */
     etcdFlags: [
       '--endpoints',
       endpoints.join(','),

@@ -149,7 +149,7 @@ export class SshHost {
     if (!init.running) throw new Error(`${this.name} does not boot: ${init.log()}`);
   }
 
-  /** No peer sees a connection close. Unlike after a real loss of power, writes that were not synced survive. */
+  /** Simulates a power failure, in which no peer sees its connections close. Unlike in a real one, unsynced writes survive. */
   async cutPower(): Promise<void> {
     if (this.#init === undefined) return;
     await bash(`ip link delete ${this.name}; ip netns delete ${this.name}`);

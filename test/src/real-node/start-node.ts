@@ -16,7 +16,7 @@ export const STORE = {
   region: 'eu-central-1',
   keys: `${OWN_FOLDER}/keys`,
 };
-/** It includes the wait for another node, and only limits how long a hung test delays the report. */
+/** The timeout of a test on a node, including the wait for another node. Its only purpose is to end a hung test. */
 export const NODE_TIMEOUT_MS = 3 * 3_600_000;
 
 export const API_SOCKET = `${OWN_FOLDER}/api.sock`;

@@ -26,7 +26,7 @@ const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 const PROGRESS = /^[^\s:][^:\n]*: (?:\d+ %|[\d.]+ [kMG]B(?: (?:of|\/) [^,\n]+%\))?(?:, [\d.]+ [kMG]B\/s.*)?)\n/gm;
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
-/** Returns the path of the Chinese twin of an English page. */
+/** Returns the path of the Chinese translation of an English page. */
 export function twinOf(page: string): string {
   return page.startsWith('docs/') ? page.replace('docs/', 'docs/zh/') : page.replace(/\.md$/, '.zh.md');
 }
@@ -37,7 +37,7 @@ export const EDITIONS = [
   { language: 'Chinese', locale: 'zh_CN.UTF-8', pathOf: twinOf },
 ];
 
-/** A time in a command is another one in each run. */
+/** Compares two commands, ignoring any times in them, which differ in each run. */
 export function isSameCommand(left: string, right: string): boolean {
   return left.replaceAll(TIME, '') === right.replaceAll(TIME, '');
 }
@@ -70,7 +70,7 @@ export function exportsOf(repository: string, page: string): string[] {
   return readFileSync(join(repository, page), 'utf8').match(/(?<=^ *(?:\$ )?)export .*?(?=(?: &&)?$)/gm) ?? [];
 }
 
-/** Returns a page with the output of each command below it. A command without an outcome keeps what stands there. */
+/** Returns a page with the output of each command below it. A command that was not run keeps its existing output. */
 export function withOutputs(page: string, outcomes: readonly Outcome[], blocks = BLOCK): string {
   const unused = [...outcomes];
   const take = (command: string): Outcome | undefined => {

@@ -40,7 +40,7 @@ const env: NodeJS.ProcessEnv = {
   ].join(':'),
   // For distributions with etcd 3.6 or 3.7, where it was built.
   NEW_ETCD: join(findBinary('etcd', '3.7') ?? findBinary('etcd')!, '..'),
-  // In place of the answer to the question.
+  // Confirm automatically, instead of answering the prompt.
   ETCD_OPS_YES: 'true',
 };
 const outcomes: Outcome[] = [];

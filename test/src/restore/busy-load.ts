@@ -62,7 +62,7 @@ export class BusyLoad implements Disposable {
       return true;
     } catch (error) {
       if (!String(error).includes('database space exceeded')) throw error;
-      // The library takes refusals for a broken server, and stops calling it for a while.
+      // Close the client. The library treats rejected writes as a broken server, and stops calling the server for a while.
       this.#client.close();
       this.#client = await openEtcd3({ endpoints: [this.#member.endpoint] });
       // etcd applies the request that exceeds the quota before it refuses it.

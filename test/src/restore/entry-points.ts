@@ -13,7 +13,7 @@ export interface Site extends Pick<BackedUpEtcd, 'scratch' | 'repository'> {
   standby: TestEtcd;
 }
 
-/** Without a field, it is the newest state. */
+/** The requested point in time. If no field is set, it means the newest state. */
 export type Asked = { time?: string; snapshot?: string };
 
 export interface EntryPoint {

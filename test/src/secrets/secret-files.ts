@@ -13,7 +13,7 @@ export class SecretFiles {
     return this.#known;
   }
 
-  /** Creates a new secret without writing it to its file, because the other side has to know it first. */
+  /** Creates a new secret without writing it to its file, because the server has to accept it first. */
   invent(name: string): string {
     const value = `${randomBytes(9).toString('base64url')}${AWKWARD}${randomBytes(9).toString('base64url')}`;
     this.#known.push({ name, value });

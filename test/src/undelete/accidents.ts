@@ -18,7 +18,7 @@ export interface AccidentWorld {
 export interface Accident {
   /** What happened, for the report of a finding. */
   story: string[];
-  /** The revision before it. */
+  /** The revision before the accident. */
   before: number;
   /** Selects what to undelete. */
   words: string[];
@@ -29,7 +29,7 @@ export interface Accident {
 /** The lease of a lock may end before the watcher has asked for its TTL, so the drill names this one as --lease-unknown-ttl. */
 export const LOCK_TTL_SECONDS = 450;
 
-/** The accident is in the first; the others begin like it. */
+/** The accident happens in the first folder. The other folders have names that begin with the same letters. */
 const FOLDERS = ['app/', 'app-staging/', 'app2/'];
 
 /** Writes a random history below a root, and a random accident at its end. A model of the keys says what must come back. */
@@ -103,7 +103,7 @@ interface Lease {
 class Model {
   readonly story: string[] = [];
   readonly live = new Map<string, Stored>();
-  /** Of each key that was ever deleted: its value before the last time. */
+  /** The value that each deleted key had before its most recent deletion. */
   readonly lastValues = new Map<string, Stored>();
   revision = 0;
   readonly #world: AccidentWorld;

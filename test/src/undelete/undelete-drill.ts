@@ -24,7 +24,7 @@ export interface DrillOptions {
 
 export interface DrillReport {
   rounds: number;
-  /** Rounds in which the machine stood still inside a loop of deletions, which then were two. */
+  /** The number of rounds in which the machine stalled during a series of deletions, so that they counted as two separate deletions. */
   stalled: number;
   findings: string[];
 }

@@ -19,7 +19,7 @@ export interface Installation {
   uiFlags(): string[];
   metricsUrl(): Promise<string>;
   natsPid(): number;
-  /** Restarts each process that can send, one after the other. */
+  /** Restarts each process that can send notifications, one at a time. */
   restart(): Promise<void>;
   log(): string;
   /** Only a fleet has processes for single services. */

@@ -11,7 +11,7 @@ export interface State {
   /** The problem that every view must show. */
   id: string;
   only?: 'daemons' | 'a fleet';
-  /** It is sent so soon that every run of the slow tests can wait for it. */
+  /** True if the notification is sent soon enough for every run of the slow tests to wait for it. */
   isShort?: boolean;
   /** No service answers, so only the metric and the webhook can name the problem. */
   isUnanswered?: boolean;

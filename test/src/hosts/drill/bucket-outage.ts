@@ -8,7 +8,7 @@ import { startSshCluster } from '../../real-node/ssh-cluster.ts';
 import type { SshHost } from '../../real-node/ssh-host.ts';
 import { PROGRAM_FOLDER, startSurvivors } from './total-loss-site.ts';
 
-/** It is twice the life of a writer record, so each standby finds that record expired. */
+/** The outage lasts twice as long as a writer record, so each standby finds that record expired. */
 const OUTAGE_SECONDS = 360;
 const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
 const SHARE_ONE_DISK = `systemctl stop etcd; mount --mkdir -t tmpfs -o size=700m none /disk
@@ -21,7 +21,7 @@ const KEEP_PRIORITIES = `mkdir /etc/systemd/system/etcd-ops-snapshot.service.d
 const READ_PRIORITIES = `cd /proc/$(systemctl show --property MainPID --value etcd-ops-snapshot)
   cut -d ' ' -f 19 stat; cat oom_score_adj`;
 
-/** Sets up three hosts with small disks, lets their bucket refuse writes under load, and then takes a deletion back. */
+/** Sets up three hosts with small disks, makes their bucket reject writes under load, and then undoes a deletion. */
 export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   await using survivors = await startSurvivors(isVerbose);
   const { s3, flags, onHost } = survivors;

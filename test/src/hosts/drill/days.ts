@@ -15,7 +15,7 @@ export interface Round {
   value: string;
 }
 
-/** Each causes its trouble, and repairs it as the manual says. */
+/** The scenarios. Each causes a failure, and repairs it as the manual describes. */
 export const DAYS: Record<string, (round: Round) => Promise<void>> = {
   async cluster(round) {
     await rebuild(round, await goBack(round));
@@ -94,7 +94,7 @@ export async function judgeRound({ site, value }: Round): Promise<void> {
   for (const host of hosts) await host.run('rm -rf /var/lib/etcd/*.lost-* /var/lib/etcd/default/*.lost-*');
 }
 
-/** Makes a mistake after the round's value, and returns the words that go back to before it. */
+/** Makes a mistake after writing the round's value, and returns the arguments that recover the state before the mistake. */
 async function goBack({ site, daemon, value }: Round): Promise<string[]> {
   const revision = await site.write(value);
   await site.makeMistake();

@@ -3,7 +3,7 @@ import { eventually } from '@etcd-ops/test-kit';
 import { startSshCluster } from '../../real-node/ssh-cluster.ts';
 import type { Site } from './site.ts';
 
-/** All hosts share one disk, whose syncs can take longer than etcd's default election. */
+/** Longer etcd timeouts. All hosts share one disk, on which a sync can take longer than etcd's default election timeout. */
 export const PATIENT = '--heartbeat-interval 300 --election-timeout 3000';
 
 /** Debian's etcd as a unit of systemd. One member has its log in a folder of its own. */

@@ -12,7 +12,9 @@ const DAEMON_SETS = '/apis/apps/v1/namespaces/default/daemonsets';
 const PATIENCE_SECONDS = 360;
 const PATIENCE = { timeoutMs: PATIENCE_SECONDS * 1_000 };
 
-/** Each runs on all hosts, and sleeps for its own number of days, by which a host finds its process without asking Kubernetes. */
+/**
+ * The test workloads, which run on all hosts. Each sleeps for a unique number of days, so that its process can be found without Kubernetes.
+ */
 const WORKLOADS = { survivor: 1001, mistake: 1002, newcomer: 1003 };
 type Workload = keyof typeof WORKLOADS;
 

@@ -11,7 +11,7 @@ const COMMAND_MS_MAX = 1_200_000;
 /** A host without power closes no connection, so its locks on the others stay for as long as the refusal says. */
 const LOCK_MS_MAX = 120_000;
 const LOCK_PAUSE_MS = 20_000;
-/** The end of ssh does not end a command on a host, so that leaves its process id there. */
+/** A command on a host writes its process id to this file, because killing ssh does not kill the remote command. */
 const PID_FILE = '/run/command.pid';
 
 /** Types the commands of one round, and keeps what they print. */

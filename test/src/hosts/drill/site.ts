@@ -13,6 +13,6 @@ export interface Site {
   loseData: (host: SshHost) => Promise<unknown>;
   /** Replaces a host with one that has never been set up. Only kubeadm can bring such a host back. */
   wipe?: (host: SshHost) => Promise<void>;
-  /** Fails unless the applications see this value, and work. */
+  /** Fails unless the applications work and see this value. */
   judge: (value: string) => Promise<void>;
 }

@@ -12,7 +12,7 @@ import { PROGRAM_FOLDER, startSurvivors, type Survivors } from './total-loss-sit
 
 const PATIENCE = { timeoutMs: 420_000, intervalMs: 2_000 };
 const DEFAULT = '/api/v1/namespaces/default';
-/** It lies outside /etc/kubernetes, so only the manifest leads to it. */
+/** This file is outside /etc/kubernetes, so it can be found only through the API server's manifest. */
 const ENCRYPTION_FILE = '/etc/secrets/encryption.yaml';
 const LIST_FILES = `find /etc/kubernetes /etc/secrets /var/lib/kubelet/pki ! -type d ! -path '*/tmp/*' -printf '%p %m %U %l ' -exec cksum {} \\; | sort`;
 
@@ -161,7 +161,7 @@ async function awaitStored(
   await store.close?.();
 }
 
-/** The restored state says Ready for a dead node, too, so a new pod has to be scheduled there, and run. */
+/** Checks that a node works by running a new pod on it, because the restored state shows even a dead node as Ready. */
 async function requireWorkingNode({ api }: KubeadmCluster, host: SshHost): Promise<void> {
   const { name } = host;
   const spec = {

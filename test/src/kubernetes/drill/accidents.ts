@@ -18,7 +18,7 @@ interface Scene {
 }
 
 export interface Accident {
-  /** Runs before the state is noted that must come back. */
+  /** Runs before the drill records the state that must be restored. */
   prepare?: (scene: Omit<Scene, 'before'>) => Promise<void>;
   /** @returns the flags with which an administrator undoes it. */
   happen: (scene: Scene) => Promise<string[]>;

@@ -23,7 +23,7 @@ export interface Scene {
   /** At this revision, a Job was running that has since finished. */
   moment: string;
   hasDisk: () => boolean;
-  /** Takes what is wrong before the end. */
+  /** Collects the failures that are found before the final check. */
   faults: string[];
 }
 
@@ -37,7 +37,7 @@ export const APPLICATION_ACCIDENTS = {
     return await followAlarm(scene);
   },
 
-  /** One command takes the namespace and the cluster-wide objects. */
+  /** One command deletes the namespace and the cluster-wide objects. */
   async folder(scene) {
     await remove(scene, '--filename', scene.app.folder);
     return await followAlarm(scene);
@@ -86,7 +86,7 @@ export const APPLICATION_ACCIDENTS = {
     return await cluster.etcdOps('rollback', '-n', app.name, '--revision', moment, ...through, '--yes');
   },
 
-  /** The StatefulSet takes its claim along. */
+  /** Deleting the StatefulSet also deletes its claim. */
   async all(scene) {
     await remove(scene, '--namespace', scene.app.name, 'all', '--all');
     return await followAlarm(scene);
@@ -124,7 +124,7 @@ export const APPLICATION_ACCIDENTS = {
     return await cluster.etcdOps('rollback', 'sts/db', '-n', app.name, '--last-change', ...through, '--yes');
   },
 
-  /** Git loses the database. The administrator pauses the controller only after it has pruned a second time. */
+  /** The database is removed from Git. The administrator pauses the controller only after it has pruned a second time. */
   async prune(scene) {
     const { cluster, app } = scene;
     const gitOps = await startGitOps(scene);
@@ -182,7 +182,7 @@ export const APPLICATION_ACCIDENTS = {
     return await followPrinted(scene, second, /^ {2}kubectl .*/gm, gitOps);
   },
 
-  /** The provisioner is faster than the administrator. */
+  /** The provisioner deletes the volume before the administrator reacts. */
   async 'too-late'(scene) {
     const { cluster, app, hasDisk } = scene;
     await remove(scene, 'namespace', app.name);

@@ -16,11 +16,11 @@ export interface ApplicationRound {
   application: ApplicationAccident;
 }
 
-/** Deletions that follow each other within less are one accident, so an accident keeps this distance from the set-up. */
+/** The pause between the set-up and an accident. Deletions that are closer together would count as one accident. */
 const QUIET_MS = 12_000;
 const SETTLING_MS = 5_000;
 
-/** Installs an application, lets an accident strike it, and runs the one command that undoes it. The judge asks what its owner asks. */
+/** Installs an application, causes an accident, and runs the one command that undoes it. Then checks the application as its owner would. */
 export async function runApplicationRound(
   cluster: ApplicationCluster,
   { seed, application: accident }: ApplicationRound,
@@ -124,7 +124,7 @@ async function faultsOfApplication({ cluster, app, volume, hasDisk }: Scene, app
   return faults;
 }
 
-/** A restored status says nothing, so this asks for pods that are ready and stay. */
+/** Waits for pods that are ready and stay ready, because a restored status is not reliable. */
 async function untilAvailable({ call }: ApplicationCluster, { name }: Application): Promise<void> {
   await eventually(async () => {
     const ready = (await itemsOf(call, `/api/v1/namespaces/${name}/pods`)).filter(

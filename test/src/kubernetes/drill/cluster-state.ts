@@ -16,7 +16,7 @@ export interface Listed {
   object: KubernetesObject;
 }
 
-/** By path. */
+/** The objects of a cluster by their API path. */
 export type ClusterState = ReadonlyMap<string, Listed>;
 
 interface Resource {

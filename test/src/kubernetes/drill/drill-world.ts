@@ -11,7 +11,10 @@ import { CUSTOM_KINDS, definitionOf, DEFINITIONS, HOLD } from './shop.ts';
 
 export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
 
-/** The drill is about undelete beside running backups, so deltas come by their period. Its administrator has followed the advice for one pipeline. */
+/**
+ * The daemon's flags. Deltas are uploaded periodically, because the drill tests undelete during normal backups. The namespaces of one
+ * pipeline are excluded from alarms, as etcd-ops advises.
+ */
 export const DAEMON_FLAGS = ['--delta-snapshot-period', '1s', '--alarm-ignore', 'ci-*'];
 
 export interface WorldOptions {

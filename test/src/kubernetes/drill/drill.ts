@@ -9,7 +9,7 @@ import type { DrillWorld } from './drill-world.ts';
 import { faultsOfManifests, faultsOfUndelete } from './judge.ts';
 import { CONFIG_MAP, Shop } from './shop.ts';
 
-/** A fault that is still there after this time is no slow controller. */
+/** If a fault persists for this long, a slow controller cannot explain it. */
 const VERDICT_MS = 45_000;
 /** The messages that undelete may print when it cannot read or verify an encryption key. */
 const KEY_EXCUSES = [

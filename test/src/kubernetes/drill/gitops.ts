@@ -4,7 +4,9 @@ import { PATIENCE } from './cluster-state.ts';
 
 const TRACKING_ID = 'argocd.argoproj.io/tracking-id';
 
-/** Plays Argo CD for some objects: it creates those that Git has, and prunes the others. Objects are named by their paths in the API. */
+/**
+ * Simulates Argo CD for some objects: it creates those that are in Git, and prunes the others. Objects are identified by their API paths.
+ */
 export class ImitatedGitOps {
   readonly git = new Map<string, object>();
   isPaused = false;

@@ -22,7 +22,7 @@ interface Report {
   claims?: { volume?: string; data: string }[];
 }
 
-/** These name no loss: they promise that controllers make the object again. */
+/** Reasons for skipping an object that imply no loss, because a controller will recreate the object. */
 const PROMISES = new Set(['generated', 'ephemeral', 'event', 'allocation']);
 
 /** Returns what is wrong after `undelete -o json`, judged by the listings of the API server. */

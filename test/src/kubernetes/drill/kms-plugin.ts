@@ -11,7 +11,7 @@ const NOT_FOUND = '5';
  * Source of the messages: k8s.io/kms, apis/v2/api.proto.
  */
 export class KmsPlugin implements AsyncDisposable {
-  /** The ids that it knows; the first one wraps. */
+  /** The key ids that the plugin accepts. The first is used to wrap new data keys. */
   keyIds: readonly string[] = [];
   readonly #server = createServer().on('stream', (stream, headers) => {
     // An API server that is killed resets its streams.

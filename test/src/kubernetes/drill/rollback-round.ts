@@ -23,7 +23,7 @@ export interface RollbackRound {
 }
 
 const CLAIM = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', plural: 'persistentvolumeclaims' };
-/** A difference that is still there after this time is no slow controller. */
+/** If a difference persists for this long, a slow controller cannot explain it. */
 const VERDICT_MS = 45_000;
 const ALLOW_ALL = ['--allow-delete', 'claims,volumes,namespaces,definitions'];
 
@@ -68,7 +68,7 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
     let wrong: string[] = [];
     const isEqual = async (): Promise<boolean> => (wrong = differences(wanted, await world.settle())).length === 0;
     await eventually(isEqual, { timeoutMs: VERDICT_MS }).catch((error: unknown) => wrong.push(String(error)));
-    // Below a KMS, the release of a changed Secret is unknown, so the command cannot promise that all is back.
+    // With KMS encryption, the release of a changed Secret is unknown, so the command cannot confirm that everything was restored.
     const isUnsure = exitCode === 8 && world.options.kms === true && scope === 'release';
     if ((exitCode !== 0 && !isUnsure) || wrong.length > 0) {
       faults.push(`${what} ended with ${exitCode}: ${stderr}\n${stdout.replaceAll(/\s+/g, ' ')}`, ...wrong);

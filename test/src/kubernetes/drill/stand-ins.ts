@@ -59,7 +59,7 @@ export async function provision(call: Call, { namespace, disks }: { namespace: s
   }
 }
 
-/** Plays the scheduler and the kubelet for the pods of one namespace, where there is no real node. */
+/** Simulates the scheduler and the kubelet for the pods of one namespace, if there is no real node. */
 export class ImitatedNode {
   readonly #call: Call;
   readonly #name: string;

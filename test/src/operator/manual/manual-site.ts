@@ -17,7 +17,7 @@ import { RecordedPage, type Variables } from './recorded-page.ts';
 export const REPOSITORY = join(DEPLOY, '..');
 /** An address of world.sh. Without one, an API server looks for a default route. */
 export const ADVERTISED = '--advertise-address=10.0.0.1';
-/** Above the ten minutes that the manual lets an installation take. */
+/** The timeout of a command. It exceeds the ten minutes that the manual allows for an installation. */
 const COMMAND_MS_MAX = 660_000;
 
 /** `kubectl -n NAMESPACE exec POD -- etcdctl ...` needs a real kubelet, so it runs here, against that member. */

@@ -15,7 +15,7 @@ export type Shell = (command: string, variables: Variables) => Promise<string>;
 /** Runs the next block of a section, and returns the output of its last command. */
 export type NextBlock = (variables?: Variables) => Promise<string>;
 
-/** A page with its Chinese twin. The commands are read from the page, so what it shows is what has run. */
+/** A page of the manual and its Chinese translation. The commands are read from the page, so the page shows exactly what was run. */
 export class RecordedPage {
   readonly #repository: string;
   readonly #path: string;

@@ -1,8 +1,11 @@
 export interface CommandLine {
   line: string;
-  /** The daemon of the same release runs beside it. */
+  /** Set if a daemon of the same release must be running during the command. */
   hasDaemon?: true;
-  /** Its exit code with this code on both disks, if that is not 0. A mistyped line would fail alike in all releases. */
+  /**
+   * The expected exit code with the current version on both disks, if not 0. Without this check, a mistyped line would fail in every
+   * release and pass the comparison.
+   */
   exit?: number;
 }
 

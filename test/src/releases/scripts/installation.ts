@@ -14,7 +14,7 @@ const FREE_BYTES = { roomy: 600 * MIB, tight: 195 * MIB };
 export type Disk = keyof typeof FREE_BYTES;
 export const DISKS = Object.keys(FREE_BYTES) as Disk[];
 const FILLER = 'filler';
-/** Each line takes a few seconds, unless it waits for something that never comes. */
+/** The timeout of a command line. Each takes a few seconds unless it hangs. */
 const WAIT_MS_MAX = 60_000;
 const CLUSTER = 'prod';
 
@@ -130,7 +130,7 @@ async function writeHistory(keys: Keys, init: string[], run: (words: string[]) =
   await run(['backup', '--name', 'audit']);
 }
 
-/** A smaller disk would have a smaller reserve, so a file takes the rest. */
+/** Fills the disk with a file until `freeBytes` remain. A smaller disk would not work, because less space would be reserved on it. */
 function fillDisk(folder: string, freeBytes: number): void {
   const path = join(folder, FILLER);
   const { bavail, bsize } = statfsSync(folder);
