@@ -38,10 +38,10 @@ export const verdictResultSchema = z.object({
         hasQuorum: z.boolean(),
         writes: z
           .object({
-            since: z.int().describe('the last shared revision'),
+            since: z.int().describe('the last revision that both sides of the split brain have in common'),
             isExact: z.boolean().describe('false: the histories diverged at or before `since`'),
             revisions: z.int(),
-            keys: z.array(z.string()).describe('the first keys that this side wrote'),
+            keys: z.array(z.string()).describe('the first few keys that were written on this side of the split brain'),
             hasMoreKeys: z.boolean(),
           })
           .optional(),
@@ -63,7 +63,7 @@ export const verdictResultSchema = z.object({
           .array(z.string())
           .optional()
           .describe(
-            'the arguments after etcd-ops; if there is also a manual step, run the command only if that step is impossible',
+            'the arguments of the etcd-ops command to run. If the advice also has a manual step, run the command only if that step is impossible',
           ),
         choices: z
           .array(z.object({ stop: z.array(z.string()), command: z.array(z.string()) }))
@@ -88,7 +88,7 @@ const memberResultSchema = z.object({
   isHealthy: z
     .boolean()
     .describe(
-      'true: the member responds, its data is not known to differ and, if there is a quorum, it served a consistent read',
+      'true: the member responds, and no difference was found in its data. If there is a quorum, the member has also served a consistent read',
     ),
   sound: factSchema.describe('the member has the same data as the majority'),
   endpoint: z.string().optional(),
@@ -116,7 +116,9 @@ const healthResultSchema = z.object({
     healthy: z.int(),
     unknown: z.int().describe('voting members that cannot be reached from this host'),
     needed: z.int().describe('votes needed for a write'),
-    mayFail: z.int().describe('further failures tolerated; negative: a quorum is not confirmed'),
+    mayFail: z
+      .int()
+      .describe('how many more members can fail without losing the quorum; negative: a quorum is not confirmed'),
   }),
   hashes: z.enum(['equal', 'different', 'unknown']).describe('equal, different, or unknown: not all were compared'),
   members: z.array(memberResultSchema),

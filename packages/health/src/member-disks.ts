@@ -14,7 +14,7 @@ const FILL_SHARE = 0.9;
  * directory is enough, and exposes none of etcd's data.
  */
 export const HOW_TO_MEASURE: LocalizedText = {
-  en: 'To make the disk measurable, bind-mount an empty directory from that disk at a path that the service can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
+  en: 'To let the service measure the free space, create an empty directory on that disk. Then bind-mount the directory at a path that the service can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
   zh: '要使该磁盘可被测量，请把其上的一个空目录绑定挂载到服务可以进入的位置（如 /mnt/etcd-disk），并写入 /etc/fstab。',
 };
 

@@ -38,7 +38,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   replace: {
     what: { en: 'replacing an object', zh: '覆盖对象' },
     breaks: {
-      en: 'the leases of daemons, and the holds that protect backups in use, expire too early',
+      en: 'daemon leases expire too early, and so does the protection of backups that are in use',
       zh: '守护进程的租约和保护使用中备份的 hold 会提前过期',
     },
     advice: {
@@ -87,7 +87,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   versions: {
     what: { en: 'versions', zh: '版本' },
     breaks: {
-      en: 'a deleted or replaced backup is gone, and --store-as-of is refused',
+      en: 'a deleted or replaced backup cannot be recovered, and --store-as-of is refused',
       zh: '被删除或覆盖的备份无法找回，--store-as-of 会被拒绝',
     },
     advice: {
@@ -129,7 +129,7 @@ function judgeBehaviour(result: BehaviourResult): CheckFinding {
   const { what, breaks, advice } = BEHAVIOURS[name];
   const reason = reasonOf(result);
   const why = {
-    en: `${ANSWERS[answer].en}${reason ? `: ${reason.en}` : ''}. Without it, ${breaks.en}`,
+    en: `${ANSWERS[answer].en}${reason ? `: ${reason.en}` : ''}. Without this feature, ${breaks.en}`,
     zh: `${ANSWERS[answer].zh}${reason ? `：${reason.zh}` : ''}。缺少它时，${breaks.zh}`,
   };
   const found = { id: `store.probe.${name}`, what, why };

@@ -171,7 +171,7 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   return warn({
     ...about,
     why: {
-      en: 'the store ignores the condition, so etcd-ops can only check before each upload whether the object exists',
+      en: 'the store ignores the condition that an object must not exist yet, so etcd-ops checks for the object before each upload instead',
       zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
     },
     remedy: WITHOUT_CONDITIONS,
@@ -213,7 +213,7 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
     return ok({
       ...about,
       why: {
-        en: `${free}; there is no full snapshot to compare it with`,
+        en: `${free}; there is no full snapshot yet, so the space that a backup needs is unknown`,
         zh: `可用 ${formatBytes(freeBytes)}；还没有可供比较的全量备份`,
       },
     });
@@ -301,7 +301,7 @@ function judgeLock({
     return warn({
       ...about,
       why: {
-        en: 'the bucket puts an event hold on each new object, and etcd-ops releases none, so retention frees no space and the bucket grows for ever',
+        en: 'the bucket puts an event hold on each new object, and etcd-ops never releases these holds, so retention frees no space and the bucket grows for ever',
         zh: '存储桶会给每个新对象加上事件保留（event hold），而 etcd-ops 不会解除它，因此保留策略无法释放空间，存储桶会一直增长',
       },
       remedy: {
@@ -333,7 +333,7 @@ function judgeLock({
   return ok({
     ...about,
     why: {
-      en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention cannot delete newer backups`,
+      en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention cannot delete a backup during that period`,
       zh: `已开启：${defaultMode ?? '锁定'} ${defaultDays} 天；保留策略不会删除更新的对象`,
     },
   });

@@ -43,7 +43,7 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   const revision = formatCount(newest.to);
   if (newest.untilMs === undefined) {
     const why = {
-      en: `the newest revision, ${revision}, needs objects that are not locked`,
+      en: `restoring the newest revision, ${revision}, needs objects that are not locked`,
       zh: `最新的 revision ${revision} 所需的部分对象未被锁定`,
     };
     return [warn({ ...about, why, remedy: EXTEND, code: 'BACKUP_STALE' })];

@@ -83,7 +83,7 @@ export async function applyCutoff(
   }
   throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
     message: {
-      en: 'New backups that contain the old history keep arriving, so nothing was removed',
+      en: 'Backups that still contain the history to be removed keep arriving in the store, so nothing was removed',
       zh: '含有旧历史的新备份不断写入，因此没有删除任何内容',
     },
     remedy: { en: 'Compact etcd, and run this command again.', zh: '请先压缩 etcd，再重新执行本命令。' },

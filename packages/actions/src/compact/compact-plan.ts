@@ -68,7 +68,7 @@ async function resolveCompactRevision(
         zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内`,
       },
       remedy: {
-        en: `Only the newest timeline, ${timeline}, can be compacted. Revisions of earlier timelines can be restored with \`restore --timeline\`.`,
+        en: `Only the newest timeline, ${timeline}, can be compacted. A new timeline begins whenever the cluster is restored. Revisions of earlier timelines can be restored with \`restore --timeline\`.`,
         zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。`,
       },
     });

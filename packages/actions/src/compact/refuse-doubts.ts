@@ -14,7 +14,7 @@ export function refuseDoubts(
   if (hit === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `The newest backup of ${cluster} needs ${hit.key}, which failed verification: ${unusable.get(hit.key)}. A full snapshot made from it would hide the problem, so none was made`,
+      en: `The newest backup of ${cluster} needs ${hit.key}, which failed verification: ${unusable.get(hit.key)}. A full snapshot built from that file would hide the problem, so none was made`,
       zh: `${cluster} 的最新备份需要 ${hit.key}，而它未通过验证；由它生成的全量备份会掩盖问题`,
     },
     remedy: (say) => ({

@@ -71,7 +71,7 @@ export function skippedAsUnmeasurable({ name, path }: { name: string; path: stri
       zh: `定时碎片整理跳过了 ${name}，因为无法测量其磁盘 ${path} 的可用空间`,
     },
     remedy: (say) => ({
-      en: `${HOW_TO_MEASURE.en} Until then, check that the disk can hold a second copy of the database, and run ${say.command('recover', 'space', '--defragment')}.`,
+      en: `${HOW_TO_MEASURE.en} Until the disk can be measured, check that the disk can hold a second copy of the database, and run ${say.command('recover', 'space', '--defragment')}.`,
       zh: `${HOW_TO_MEASURE.zh}在此之前，请确认该磁盘放得下数据库的第二份副本，再运行 ${say.command('recover', 'space', '--defragment')}。`,
     }),
     isFinal: true,

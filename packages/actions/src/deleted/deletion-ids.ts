@@ -70,7 +70,7 @@ function unknownRevisions(
 ): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: `The revisions ${first} to ${last} are in no readable delta, so it is not known what was deleted in them; nothing was written`,
+      en: `The revisions ${first} to ${last} are in no readable delta (incremental backup), so it is not known what was deleted in them; nothing was written`,
       zh: `revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么；未写入任何内容`,
     },
     remedy: NAME_THEM,
@@ -106,7 +106,7 @@ function tooMany(count: number): EtcdOpsError {
 function twoMoments(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'Both a deletion and a point in time are given, but a deletion is always restored from the revision just before it',
+      en: 'Both a deletion and a point in time are given. They cannot be combined, because deleted keys are always restored from the revision just before their deletion',
       zh: '同时指定了删除和时间点，但撤销删除总是使用删除之前的那个 revision',
     },
     remedy: { en: 'Specify either the deletion or the point in time.', zh: '请只指定其中之一。' },

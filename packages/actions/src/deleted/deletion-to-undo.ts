@@ -194,7 +194,7 @@ function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   ];
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups have no deletion with the id "${id}", but an alarm with that id has pinned the previous state`,
+      en: `The backups have no deletion with the id "${id}", but an alarm with that id has pinned the state from before the change, to keep that state restorable`,
       zh: `备份中没有 ID 为 "${id}" 的删除记录，但有告警固定了它之前的状态`,
     },
     remedy: {

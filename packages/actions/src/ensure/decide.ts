@@ -102,7 +102,7 @@ export function wasRestored(facts: DataDirFacts): boolean {
 function whyLeft(facts: DataDirFacts): LocalizedText {
   if (facts.members > 1) return { en: 'the other members bring it up to date', zh: '其他成员会使其跟上' };
   return {
-    en: 'it was restored to that point on purpose, so it is left unchanged',
+    en: 'it was restored to that point on purpose, so the data directory is left unchanged',
     zh: '它是有意恢复到该位置的，因此保持不变',
   };
 }

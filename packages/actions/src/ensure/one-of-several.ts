@@ -78,7 +78,7 @@ export async function refuseAlone(
       zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision`,
     },
     remedy: {
-      en: `Specify the same revision for all members${now}. Remove both flags when all members have started.`,
+      en: `Specify the same revision for all members${now}. When all members have started, remove --all-members-lost and the flags that select the revision.`,
       zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。`,
     },
     facts: { path },
@@ -93,7 +93,7 @@ export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: 
   if (!allMembersLost || state.kind !== 'healthy' || state.facts.members === 1 || wasRestored(state.facts)) return [];
   return [
     {
-      en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. Either replace the lost members instead of restoring them, or move this data directory aside and restore this member, too.',
+      en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. You can keep this member, and replace the lost members instead of restoring them. Alternatively, move this data directory aside and restore this member, too.',
       zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：要么更换那些成员，要么移走此目录并同样恢复。',
     },
   ];

@@ -132,7 +132,7 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
             }
             if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
               return await report(run, {
-                en: `the data directory of ${host.name} is not used: it may belong to a later timeline`,
+                en: `the data directory of ${host.name} is not used: it may belong to a later timeline, which means that its data may come from a later restore`,
                 zh: `不使用 ${host.name} 的数据目录：它可能属于更晚的时间线`,
               });
             }

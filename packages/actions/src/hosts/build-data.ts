@@ -36,9 +36,9 @@ export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string
 }
 
 /**
- * Builds the database that all members receive in a recovery, in the local directory `scratch`. The source is the backups. For a lost
- * quorum or an undo, it can also be the newest usable copy of a member's data directory (a "disk"). The revision is bumped to `raisedTo`,
- * which is higher than any revision that clients may have seen.
+ * Builds the database that all members receive in a recovery, in the local directory `scratch`. The database is normally built from the
+ * backups. When the command recovers a lost quorum or reverts an earlier recovery, the source can also be the newest usable copy of a
+ * member's data directory (a "disk"). The revision is bumped to `raisedTo`, which is higher than any revision that clients may have seen.
  */
 export async function buildData(
   plan: RebuildPlan,
@@ -119,8 +119,8 @@ async function planNewestDisk(
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
-    // An undo ignores the backups. The newest backups were taken after the recovery that is being undone, so they would contradict the
-    // older data directories.
+    // When an earlier recovery is being reverted, the backups are ignored. The newest backups were taken after that recovery, so they would
+    // contradict the data directories from before it.
     backups: record.undoes === undefined ? (known.backups as RestoreBackups) : undefined,
     timeline: restore?.plan.timeline,
     ofBackups: restore,
@@ -147,7 +147,8 @@ async function planNewestDisk(
     await context.onProgress({ kind: 'note', text: message });
     return undefined;
   }
-  // The last note compares the chosen data directory with the backups. An undo does not use the backups, so it omits that note.
+  // The last note compares the chosen data directory with the backups. Reverting an earlier recovery does not use the backups, so the note
+  // is omitted in that case.
   for (const note of choice.notes.slice(0, record.undoes && -1)) {
     await context.onProgress({ kind: 'note', text: named(note) });
   }

@@ -79,7 +79,7 @@ export async function sendData(
   const { label } = host.shell;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `${label}: the copied database differs from the restored one`,
+      en: `${label}: the copied database differs from the restored database that was sent to this host`,
       zh: `${label}：复制的数据库与恢复出的不一致`,
     },
     remedy: {

@@ -48,8 +48,8 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     });
   }
   if (isUnchanged) return { kind: 'interrupted' };
-  // A recovery that was interrupted before the swap simply repeats all its steps. It carries over nothing except a point in time that
-  // --time selected.
+  // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. It carries over
+  // nothing except a point in time that --time selected.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
@@ -57,8 +57,8 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
 }
 
 /**
- * Returns the remaining steps of a recovery that was interrupted during or after the swap. Returns undefined if the data has to be built
- * again.
+ * Returns the remaining steps of a recovery that was interrupted after it began replacing the members' data directories. Returns undefined
+ * if the data has to be built again.
  */
 export function planResume({ site: { record, hosts } }: ObservedState): StepPlan | undefined {
   if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;

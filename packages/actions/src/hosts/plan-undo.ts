@@ -109,7 +109,7 @@ function planRaisingUndo(
 function describeFallingRevision({ absent }: HostRecord): LocalizedText {
   const names = absent.map(({ name }) => name);
   return {
-    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. After the undo, restart all kubelets and controllers, and the API servers on other hosts.`,
+    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. After the recovery has been undone, restart all kubelets and controllers, and the API servers on other hosts.`,
     zh: `revision 将会回落，因为旧数据必须保持原样，${names.join('、')} 才能重新加入。之后请重启所有 kubelet、控制器，以及其他主机上的 API server。`,
   };
 }

@@ -6,7 +6,7 @@ import type { HostsContext } from './hosts-request.ts';
 import type { ObservedState } from './observed-state.ts';
 
 const MAY_NEED_USER = {
-  en: 'etcd has authentication enabled. The final comparison of the members needs --user, unless a certificate on the hosts has the root role.',
+  en: 'etcd has authentication enabled. After the recovery, etcd-ops compares the data of the members. That comparison needs --user, unless a certificate on the hosts has the root role.',
   zh: 'etcd 启用了认证。除非主机上的某个证书具有 root 角色，否则最后的比较需要 --user。',
 };
 

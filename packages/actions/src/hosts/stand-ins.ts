@@ -73,7 +73,7 @@ export async function refuseRunningOriginals({ hosts, replaced }: StandIns): Pro
   if (running.length > 0) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `New hosts would replace members that are still running: ${running.join(', ')}`,
+        en: `The recovery is refused. New hosts would replace members that are still running: ${running.join(', ')}`,
         zh: `新主机将要替代的成员仍在运行：${running.join('、')}`,
       },
       remedy: {

@@ -32,7 +32,7 @@ export class OtherRegistries {
     return await this.#first(names.map((_name, index) => names.slice(0, index + 1).join('/')));
   }
 
-  /** Searches the first folders below this prefix for the data of an API server, and returns that server's prefix. */
+  /** Searches the first few sub-prefixes of `prefix` for the data of an API server, and returns that server's prefix. */
   async below(prefix: Uint8Array): Promise<string | undefined> {
     if (prefix.length > 0 && prefix[0] !== SLASH) return undefined;
     const wanted = { prefix: Buffer.from(prefix), after: undefined, limit: FOLDERS_MAX };

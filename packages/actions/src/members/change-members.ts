@@ -84,7 +84,7 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   if (answers.length > 0 && only.peerUrls.every(dialsOwnHost)) throw notListening(only);
   const [at, update] = [only.peerUrls.join(', '), `\`members update ${only.word} --peer-urls <url>\``];
   const text = {
-    en: `${only.word} cannot be reached from here at its peer URL ${at}. If that address is outdated, correct it before adding a member, with ${update}.`,
+    en: `${only.word} cannot be reached from here at its peer URL ${at}. If that address is outdated, correct it with ${update} before you add a member.`,
     zh: `无法从本机通过 peer URL ${at} 访问 ${only.word}。若该地址已过时，请先用 ${update} 更正。`,
   };
   await onProgress({ kind: 'note', text });

@@ -18,7 +18,7 @@ export const memberChangeResultSchema = z.object({
   environment: z
     .record(z.string(), z.string())
     .optional()
-    .describe('environment variables for the etcd that is to be started'),
+    .describe('environment variables with which to start etcd on the member'),
   startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
 });
 export type MemberChangeResult = z.infer<typeof memberChangeResultSchema>;

@@ -274,7 +274,7 @@ function planMoveLearner(cluster: Assessment, member: AssessedMember, peerUrls: 
   return {
     steps: [...planMajorityLeader(cluster), { kind: 'remove', member }, { kind: 'add-learner', name, peerUrls }],
     why: {
-      en: `${name} is removed and added again, because this etcd would list a learner with a new address as a voter`,
+      en: `${name} is removed and added again, because this etcd would list the learner as a voter if its address were changed in place`,
       zh: `将移除并重新添加 ${name}：此版本的 etcd 会把更改了地址的 learner 列为投票成员`,
     },
   };

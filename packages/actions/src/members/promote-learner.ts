@@ -128,7 +128,7 @@ function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
     },
     wayOut: {
       command: runCommand(['recover', 'member', word], {
-        en: 'Rejoin the member, so that it copies the data again',
+        en: 'Rejoin the member, so that it copies the data from the leader again',
         zh: '让其重新加入并同步数据',
       }),
     },
@@ -165,7 +165,7 @@ async function shrinkJoined(member: AssessedMember, { members }: Assessment, ses
   const { signal, onProgress } = session.context;
   if (fitsAfterDefrag(member, members)) {
     await session.tell('note', {
-      en: `defragmenting ${word}, whose file has grown with the copied history`,
+      en: `defragmenting ${word}, whose database file grew while it copied the history from the leader`,
       zh: `${word} 的文件因同步历史而变大，正在整理碎片`,
     });
     const client = session.reader.clientOf(member);

@@ -16,7 +16,8 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
   // The target matches no source revision during a full copy, or while only a `part` of a large revision has been written.
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: 'The mirror is in the middle of a copy, so the target matches no revision of the source',
+      message:
+        'The mirror is in the middle of a copy, so the target cluster does not match any single revision of the source cluster yet',
       facts: { ofMirror: 'mixed' },
       remedy: 'Run the comparison again when `mirror status` shows the state "following".',
     });

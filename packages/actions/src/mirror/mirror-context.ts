@@ -111,7 +111,8 @@ export async function changeOrders(target: MirrorTarget, change: (orders: Orders
     await target.load();
   }
   throw new EtcdOpsError('ETCD_FAILED', {
-    message: 'The request was not saved, because another client keeps changing the requests for this mirror',
+    message:
+      'The request was not saved, because another client keeps changing the pending requests for this mirror at the same time',
   });
 }
 

@@ -16,7 +16,7 @@ const positionSchema = z.object({
   timeline: count.describe('timeline of the source'),
   prefix: z.string().describe('prefix of the mirrored keys in the source'),
   toPrefix: z.string().describe('prefix of the mirrored keys in the target'),
-  revision: count.describe('the last source revision that the target has completely'),
+  revision: count.describe('the newest source revision that has been completely copied to the target'),
   observedAt: z.string().optional().describe('when the source reached that revision'),
   part: count.optional().describe('how many changes of the next revision the target also has'),
 });
@@ -38,7 +38,9 @@ const clientChangesSchema = z.object({
     .describe('the key prefix in the source; set only if the keys have another prefix in the target'),
   toPrefix: z.string().optional().describe('the key prefix in the target'),
   sourceRevision: count.describe('the source revision at which the mirror stopped'),
-  watchFrom: count.describe('the target revision from which a watch misses nothing'),
+  watchFrom: count.describe(
+    'the revision of the target cluster at which clients can start a watch without missing a change',
+  ),
   leases: count.describe('number of leases that are no longer renewed'),
   leaseSecondsMin: count.optional().describe('the shortest TTL of those leases'),
   isKubernetes: z.boolean().describe('true: restore with --safe-bump instead'),
@@ -77,7 +79,9 @@ export const mirrorStatusSchema = z.object({
     .describe('changes that are skipped'),
   headRevision: count.optional().describe('newest revision of the source'),
   headTimeline: count.optional().describe('timeline of the newest revision'),
-  behindRevisions: count.optional().describe('absent while the source is on another timeline'),
+  behindRevisions: count
+    .optional()
+    .describe('absent while the mirror has not yet caught up with a restore of the source (a new timeline)'),
   lagSeconds: z.number().optional().describe('0 when the source has nothing newer'),
   changedKey: z.string().optional().describe('the key that another client wrote in the target'),
   compared: z

@@ -26,7 +26,7 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
   if ('revision' in skip || skip.upTo === undefined || isAhead(skip.upTo, checkpoint)) return undefined;
   return {
-    en: 'nothing is left to skip, because the target already has every change; undo deletions in the source with `etcd-ops undelete`, and the mirror will copy the result',
+    en: 'nothing is left to skip, because the target already has every change; to get deleted keys back, recreate them in the source cluster with `etcd-ops undelete`, and the mirror will copy the result',
     zh: '没有可跳过的变更：目标已包含截至目前的所有变更；请在源上用 `etcd-ops undelete` 撤销删除：镜像随后会跟上',
   };
 }

@@ -166,9 +166,9 @@ const END_BEFORE =
 
 function forked(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `This change cannot be skipped: the source has started timeline ${newest}, and the mirror switches from timeline ${timeline} by copying a whole state`,
+    message: `This change cannot be skipped: the source has started timeline ${newest}, and the mirror switches from timeline ${timeline} by copying all keys at once, not change by change`,
     facts: { ofMirror: 'skip-forked', timeline, newest },
-    remedy: `If the mirror has access to the backups, single revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
+    remedy: `If the mirror has access to the backups, individual revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
   });
 }
 
@@ -192,7 +192,7 @@ function notStored(newest: number): EtcdOpsError {
 function notReplayed(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message:
-      'This change cannot be skipped: the individual changes are not available to the mirror, so it copies a later state, which already includes this change',
+      'This change cannot be skipped: the individual changes are not available to the mirror, so it copies all keys from a later state of the source. That state already includes this change',
     facts: { ofMirror: 'skip-not-replayed' },
     remedy: `Undo the change in the source (for deletions, with \`etcd-ops undelete\`). ${END_BEFORE}`,
   });

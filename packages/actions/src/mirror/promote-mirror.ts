@@ -85,7 +85,7 @@ function promotionTo({ plan: { revision, timeline, warnings } }: ResolvedMoment)
 function requireBackups({ source: { backups } }: LoadedMirror): MirrorBackups {
   if (backups !== undefined) return backups;
   throw new EtcdOpsError('USAGE', {
-    message: 'A time or a name can be resolved to a revision only with backups, and this mirror does not read backups',
+    message: 'This mirror does not read backups, so it cannot look up the revision for a time or a backup name',
     facts: { ofMirror: 'end-without-backups' },
     remedy: 'Give a revision instead, for example: `etcd-ops mirror promote 184467`.',
   });

@@ -25,7 +25,7 @@ const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, e
     zh: `备份 ${name} 及其 WAL 中的 ${entries} 个条目`,
   }),
   deltas: (revision, entries) => ({
-    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL, which overlap them`,
+    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL, which overlap the backups`,
     zh: `备份（止于 revision ${revision}）及其 WAL 中与之衔接的 ${entries} 个条目`,
   }),
 };
@@ -36,15 +36,15 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
     zh: `有 ${count} 个事务只被该 etcd 较早的补丁版本接受；它们可能已被确认，因此已应用`,
   }),
   failedRead: (count) => ({
-    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'transaction')} with a failing read: before etcd 3.7, only the member that serves the client rejects such a transaction. The writes were not applied, so check the newest keys`,
+    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'transaction')} with a failing read. Before etcd 3.7, a failing read causes a rejection only on the member that serves the client. This recovery did not apply the writes, so check the newest keys`,
     zh: `无法从 WAL 得知 etcd 如何处理了 ${count} 个读取失败的事务：3.7 之前，只有客户端所连接的成员会拒绝它们。这些事务未被应用，请检查最新的 key`,
   }),
   duringAlarm: (count) => ({
-    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'request')} during an alarm: before etcd 3.6, that depends on the patch release and on whether etcd was restarted. Check the newest keys`,
+    en: `the WAL does not show whether etcd applied ${formatNumberOf(count, 'request')} during an alarm. Before etcd 3.6, the outcome depends on the patch release and on whether etcd was restarted. Check the newest keys`,
     zh: `无法从 WAL 得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，这取决于它是否重启过及其补丁版本。请检查最新的 key`,
   }),
   reversedRange: (count) => ({
-    en: `the WAL does not show whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range that ends before it begins. The writes were applied, so check the newest keys`,
+    en: `the WAL does not show whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range whose end key sorts before its start key. The writes were applied, so check the newest keys`,
     zh: `无法从 WAL 得知 etcd 是否允许了 ${count} 个范围终点在起点之前的事务。相应写入已应用，请检查最新的 key`,
   }),
   repeatedGrant: (count) => ({
@@ -56,13 +56,13 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
     zh: `WAL 用到了 ${count} 个没有授予记录的 lease。相应写入已应用，TTL 为 60 秒`,
   }),
   unknownUsers: (count) => ({
-    en: `users or roles changed in a lost part of the WAL, so the older permissions were used to check ${formatNumberOf(count, 'request')}. Check the users and the newest keys`,
+    en: `users or roles changed in a lost part of the WAL, so the permissions from before that change were used to check ${formatNumberOf(count, 'request')}. Check the users and the newest keys`,
     zh: `用户或角色在 WAL 已丢失的部分中有过更改，因此 ${count} 个请求按较旧的权限判定。请检查用户和最新的 key`,
   }),
 };
 
 const MAY_BE_STORED = {
-  en: 'the backups may contain some of those entries, because it could not be determined where in the WAL the backups end',
+  en: 'the backups may contain some of those entries: it is unknown which WAL entry is the last one in the backups',
   zh: '无法确定备份止于 WAL 中的哪个位置，因此其中一些条目可能已在备份中',
 };
 
@@ -173,7 +173,7 @@ function describeDisagreement({ about, revision, trusted }: NonNullable<Salvage[
   const choice = {
     database: { en: 'The database is used, because etcd itself wrote it', zh: '数据库由 etcd 自己写入，因此以它为准' },
     log: {
-      en: 'The WAL is used, because that part of the database is damaged or incomplete',
+      en: 'The WAL is used, because the database is damaged or incomplete where the two disagree',
       zh: '数据库在该处已损坏或不完整，因此以 WAL 为准',
     },
   }[trusted];

@@ -111,7 +111,7 @@ ${isOnHosts ? '' : copy}on_host exchange
 export function nextSteps(scripts: readonly string[]): LocalizedText {
   const commands = shellSequence(scripts.map((path) => `  sh ${shellWord(path)}`));
   return {
-    en: `\nThese scripts install the restored data over ssh, and start etcd. The old data is moved aside, never deleted.\nThe scripts read --wal-dir from the static pod or the systemd unit; if --wal-dir is set elsewhere, enter its value as log= in each script. Run the script for each host:\n${commands}`,
+    en: `\nThese scripts install the restored data over ssh, and start etcd. The old data is moved aside, never deleted.\nThe scripts read --wal-dir from the static pod or the systemd unit; if --wal-dir is set elsewhere, enter its value after log= in each script. Run the script for each host:\n${commands}`,
     zh: `\n以下脚本通过 ssh 将数据放到位并启动 etcd。旧数据只移开，不删除。\n脚本从静态 Pod 或 unit 中读取 --wal-dir；若它设置在别处，请填入各脚本的 log=。请为每台主机执行：\n${commands}`,
   };
 }

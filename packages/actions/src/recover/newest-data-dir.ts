@@ -235,7 +235,7 @@ function undecided({ dataDir }: DirectoryState, differing: readonly DirectorySta
     zh: '请用 `etcd-ops get --data-dir` 比较它们，并用 --from-data-dir 只指定完好的那一个。',
   });
   const message = {
-    en: `The data in ${dataDir} differs from ${others}, and neither a majority nor the backups show which directory is damaged`,
+    en: `The data in ${dataDir} differs from ${others}, and neither a majority of the directories nor the backups show which directory is damaged`,
     zh: `${dataDir} 与 ${others} 的数据不同，且多数和备份都无法表明哪一个已损坏`,
   };
   return new AdvisedError('PROOF_FAILED', { message, wayOut: { manual: choose } });

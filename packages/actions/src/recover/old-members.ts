@@ -131,7 +131,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   if (unconfirmed.length > 0) {
     const places = [...new Set(unconfirmed)].join(', ');
     const message = {
-      en: `No response from ${places}: either the host is down, or a firewall hides an etcd that is still running`,
+      en: `No response from ${places}: either the host is down, or etcd is still running there behind a firewall`,
       zh: `${places} 没有响应：主机已停机，或防火墙隐藏了仍在运行的 etcd`,
     };
     return refuse(message, stop);
@@ -172,7 +172,7 @@ function stopAll({ mayHaveQuorum }: OldCluster, silent: readonly string[]): Loca
         };
   const first = mayHaveQuorum
     ? {
-        en: 'The cluster may still have a quorum: check its hosts, and try their addresses with --endpoints. Only if the quorum is really lost, stop all members',
+        en: 'The cluster may still have a quorum: check its hosts, and try their addresses with --endpoints. If you have confirmed that the quorum is lost, stop all members',
         zh: '集群可能仍达到法定人数：请查看各主机，并尝试用其地址作为 --endpoints。只有确认集群已丢失后，才停止其全部成员',
       }
     : { en: 'Stop etcd on every host', zh: '请在每台主机上停止 etcd' };

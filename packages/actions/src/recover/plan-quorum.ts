@@ -243,7 +243,7 @@ function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
         }
       : {
           command: runCommand(words, {
-            en: 'Add --ssh user@host to let this command run all steps on the hosts. To run the steps by hand, with the members that were last recorded in the backups',
+            en: 'Add --ssh user@host to let this command run all steps on the hosts. To run the steps by hand instead, using the most recent member list in the backups',
             zh: '加上 --ssh user@host，本命令即可完成各主机上的全部步骤。若要手动执行，则使用备份最后记录的成员',
           }),
         };

@@ -6,7 +6,9 @@ const timeoutMs = z.number().min(0).default(1_800_000).describe('how long to wai
 const stopped = z
   .array(z.string())
   .default([])
-  .describe('unreachable members that you know to be off, or URLs at which something other than etcd listens');
+  .describe(
+    'unreachable members that you know to be shut down; a URL may also be given, if a program other than etcd listens there',
+  );
 
 /** Options of `recover space`, which frees space in a cluster at its quota. */
 export const spaceRequestSchema = z.object({
@@ -45,7 +47,12 @@ export const quorumRequestSchema = z.object({
   initialCluster: z.string().optional().describe('default: the voting members, as a running member lists them'),
   stopped,
   timeoutMs,
-  timeline: z.int().optional().describe('default: the newest timeline, unless it began with a data loss'),
+  timeline: z
+    .int()
+    .optional()
+    .describe(
+      'the backup history (timeline) to restore; default: the newest one, unless it began when etcd lost its data',
+    ),
   clientUrls: joinShape.clientUrls,
   dataDir: z.string().optional().describe('the directory to restore the data to; {name} stands for the member name'),
   startDataDir: joinShape.startDataDir,

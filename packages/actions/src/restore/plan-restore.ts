@@ -211,7 +211,7 @@ async function planFromFile(
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A snapshot file contains no timestamps, timelines or other backups to choose from',
+        en: 'A snapshot file is a single backup without timestamps, so you cannot select a time, a timeline or another backup from it',
         zh: '单个文件中没有时间、时间线，也没有其他快照',
       },
       remedy: {
@@ -223,7 +223,7 @@ async function planFromFile(
   if (wanted.safeBump === true) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A safe revision bump cannot be computed for a snapshot file, because the file does not show which revision the cluster reached afterwards',
+        en: 'A safe revision bump cannot be computed for a snapshot file, because the file does not show which revision the cluster reached after the snapshot was taken',
         zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量',
       },
       remedy: {

@@ -11,7 +11,7 @@ const origin = z.object({
   otherMembers: z
     .string()
     .describe(
-      'a note that the restored members differ from the recorded ones, with the flags that restore the recorded members',
+      'a note that the restored members differ from the members listed in the backups; it includes the flags for restoring the listed members',
     )
     .optional(),
 });
@@ -35,8 +35,10 @@ const safeBump = z.object({
   highestCaptured: z.int(),
   highestCapturedTime: z.string().optional(),
   ratePerSecond: z.number(),
-  rateIsAssumed: z.boolean().describe('true: the minimum rate was used, because no captured rate was higher'),
-  lagMs: z.number().describe('how long the old cluster may have run without its changes being captured'),
+  rateIsAssumed: z
+    .boolean()
+    .describe('true: the bump assumes a default minimum write rate, because the backups show no higher rate'),
+  lagMs: z.number().describe('how long the old cluster may have kept running after its last change was backed up'),
   explanation: z.string(),
 });
 

@@ -220,7 +220,7 @@ function neverWritten(key: string): SelectionError {
   return new SelectionError(
     { en: `${key} is never rolled back`, zh: `${key} 绝不会被回滚` },
     {
-      en: 'API servers and mirrors record their current position in this key. Remove the key from the selection.',
+      en: 'An API server or a mirror records its own progress in this key. Remove the key from the selection.',
       zh: 'API server 与镜像用它记录当前位置。请不要选择它。',
     },
   );

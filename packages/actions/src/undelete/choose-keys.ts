@@ -161,7 +161,7 @@ async function firstLostObject(
 function notInFile({ code }: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: 'None of the selected keys is in the snapshot, neither in its final state nor in its history',
+      en: 'None of the selected keys is in the snapshot, either at its last revision or in its history',
       zh: '快照的最终状态及其历史中都没有所选的 key',
     },
     remedy: {

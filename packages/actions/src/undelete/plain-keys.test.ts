@@ -103,7 +103,7 @@ describe('a copy below another prefix', () => {
   test.for(['', '/app/', '/app/sub/', '/etcd-ops/', '/registry/secrets/'])('is never made at %j', async (toPrefix) => {
     const { world, run } = await withKeys();
     expect(await world.refusalOf(() => run({ prefix: '/app/', toPrefix }))).toMatch(
-      /The destination is empty|The copy/,
+      /The destination is empty|Cannot write a copy to/,
     );
   });
 });
@@ -113,7 +113,7 @@ test('a request for a Kubernetes target is never written to etcd, nor one of ano
   const request = { namespace: ['shop'], revision: await world.backUp() };
   world.objects.delete('secrets/shop/a');
   expect(await world.refusalOf(() => world.undelete({ ...request, kubeTarget: 'staging' }))).toContain(
-    'only through the restorers',
+    'only through the restorer services',
   );
   world.etcd.clusterId = 2n;
   expect(await world.refusalOf(() => world.undelete(request))).toContain('but the target is 2');

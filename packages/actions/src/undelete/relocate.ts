@@ -39,7 +39,7 @@ export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   if (kubeTarget === undefined) return;
   throw new SelectionError(
     {
-      en: 'Kubernetes targets are available only through the restorers of a fleet',
+      en: 'Kubernetes targets are available only through the restorer services of a fleet (an installation that backs up several clusters over NATS)',
       zh: '只有多集群部署的 restorer 才有 Kubernetes 目标',
     },
     {

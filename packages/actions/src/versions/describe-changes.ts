@@ -50,7 +50,7 @@ function lastWhole(state: PastState): LocalizedText {
   const time = timeOf(state);
   if (state.head === undefined) {
     return {
-      en: `The first change came after ${time}, but no full snapshot from that time is left`,
+      en: `The first change came after ${time}, but no full snapshot from that time is left in the bucket`,
       zh: `最早的改动发生在 ${time} 之后，但当时的全量备份已不存在`,
     };
   }

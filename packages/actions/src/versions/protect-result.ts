@@ -15,7 +15,9 @@ export const protectionSchema = z.object({
         to: z.int(),
         until: z
           .string()
-          .describe('when the earliest lock expires among the objects that this range needs; absent: not protected')
+          .describe(
+            'the earliest lock expiry of all backup files that are needed to restore this range; absent: not protected',
+          )
           .optional(),
         couldBe: z.string().describe('the time until which `protect` would protect this range').optional(),
       }),

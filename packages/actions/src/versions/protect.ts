@@ -26,7 +26,7 @@ const protectRequestSchema = z.object({
     .custom<RestoreTarget>()
     .optional()
     .describe(
-      'the point in time to protect; if absent, all points in time are protected, or only the newest one if `untilMs` is given',
+      'the point in time to protect. The default is the newest point in time if `untilMs` is given, and all points in time otherwise',
     ),
   untilMs: z.number().optional().describe("default: now plus the bucket's default lock period"),
   mode: z.enum(['governance', 'compliance']).optional(),

@@ -54,7 +54,7 @@ function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewe
       zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。该 bucket 保留有版本：${what.zh}`,
     },
     remedy: (say) => ({
-      en: `${remedy.en} To accept the older state, give ${say.option('allow-older')} to \`restore\` or \`ensure\`.`,
+      en: `${remedy.en} To accept the older state without the deleted backups, give ${say.option('allow-older')} to \`restore\` or \`ensure\`.`,
       zh: `${remedy.zh}若接受较旧的状态，请给 \`restore\` 或 \`ensure\` 加上 --allow-older。`,
     }),
     facts: {

@@ -92,7 +92,7 @@ function unknownVersion<T>(kind: DocumentKind<T>, version: unknown): EtcdOpsErro
   return new (version > kind.version ? LaterFormatError : EtcdOpsError)(kind.damage, {
     message: `The ${kind.name} has version ${version}, and this etcd-ops reads version ${kind.version}`,
     remedy: {
-      en: 'Unless the file is damaged, a newer etcd-ops wrote it: use that version or a later one.',
+      en: 'Unless the file is damaged, a newer etcd-ops wrote it. Upgrade etcd-ops to read the file.',
       zh: '若该文件完好，则它是由更新版本的 etcd-ops 写入的：请使用该版本或更新的版本。',
     },
   });

@@ -30,7 +30,7 @@ export const ERROR_CODES = {
     exit: 5,
     cause: 'No backup chain covers the requested revision.',
     remedy: (say) =>
-      `\`list\` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: select that timeline with ${say.option('timeline')}.`,
+      `\`list\` shows the restorable ranges. Each restore of the cluster starts a new backup history, called a timeline. For a revision from an earlier timeline, select that timeline with ${say.option('timeline')}.`,
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {
@@ -42,7 +42,7 @@ export const ERROR_CODES = {
   NEWEST_NOT_RESTORABLE: {
     exit: 5,
     cause:
-      'Newer backups exist but cannot be restored, because objects before them in the chain are missing or damaged.',
+      'Newer backups exist but cannot be restored, because earlier backup files that they depend on are missing or damaged.',
     remedy: (say) =>
       `Recover the missing or damaged objects, or accept an older state with ${say.option('revision')} or ${say.option('allow-older')}.`,
     retriable: false,
@@ -64,7 +64,7 @@ export const ERROR_CODES = {
   HOST_FILES_MISSING: {
     exit: 6,
     cause:
-      'No files of the selected host were backed up before this point in time. Host files are stored with full snapshots.',
+      'No files of the selected host were backed up before this point in time. Host files, such as certificates, are backed up only when a full snapshot is taken.',
     remedy: (say) =>
       `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files exist.`,
     retriable: false,
@@ -108,7 +108,7 @@ export const ERROR_CODES = {
     cause:
       'Another client wrote to the mirrored key range. The mirror stopped, to avoid overwriting the data of that client.',
     remedy:
-      'Stop that client, then run the mirror with --replace to make the key range equal to the source cluster again. With --foreign-writes overwrite, the mirror overwrites such writes automatically.',
+      'Stop that client, then run the mirror with --replace to make the key range equal to the source cluster again. With --foreign-writes overwrite, the mirror automatically overwrites whatever other clients write.',
     retriable: false,
   },
   MIRROR_PROMOTED: {
@@ -122,7 +122,7 @@ export const ERROR_CODES = {
   MEMBER_ALONE: {
     exit: 7,
     cause:
-      'A member that is restored alone diverges from the other members: it is missing entries that they committed, or starts from a different state.',
+      'Restoring only one member would give it different data from the other members. It would miss entries that they have committed, or start from a different state.',
     remedy: 'Replace the member in the running cluster, or restore all members to the same revision.',
     retriable: false,
   },
@@ -155,7 +155,7 @@ export const ERROR_CODES = {
   },
   PLANS_BUSY: {
     exit: 9,
-    cause: 'Other undelete requests are using all the memory that the service may use to plan undeletes.',
+    cause: 'The service has a memory limit for planning undeletes, and other requests are using all of that memory.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },
@@ -169,7 +169,7 @@ export const ERROR_CODES = {
   DELETION_ALARM: {
     exit: 8,
     cause:
-      'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned.',
+      'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned (protected from automatic cleanup).',
     remedy:
       'If the deletion was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
     retriable: false,
@@ -184,21 +184,21 @@ export const ERROR_CODES = {
     exit: 8,
     cause: 'Most keys disappeared at once, or the endpoints now belong to another cluster.',
     remedy:
-      'If this change was not intended, restore the earlier state. If it was intended, release the pin on the earlier state with `etcd-ops unpin`.',
+      'If this change was not intended, restore the earlier state. The earlier state is pinned, which protects it from deletion. If the change was intended, release the pin with `etcd-ops unpin`.',
     retriable: false,
   },
   BACKUP_OF_OTHERS: {
     exit: 7,
     cause: 'The newest backups belong to another cluster.',
     remedy: (say) =>
-      `Select this cluster's timeline with ${say.option('timeline')}, or accept the other cluster's backups with --allow-other-cluster; nothing was changed.`,
+      `Select this cluster's backup history (timeline) with ${say.option('timeline')}, or accept the other cluster's backups with --allow-other-cluster; nothing was changed.`,
     retriable: false,
   },
   REPOSITORY_IN_USE: {
     exit: 9,
     cause: 'Another daemon is already writing backups under the same cluster name.',
     remedy:
-      "If the two daemons back up different clusters, give this cluster its own repository with --cluster-name. If they back up the same cluster, try again after the other daemon's next delta.",
+      'If the two daemons back up different clusters, give this cluster its own repository with --cluster-name. If they back up the same cluster, try again after the other daemon has uploaded its next incremental backup.',
     // A retry may succeed, because the other daemon may have stopped by then.
     retriable: true,
   },
@@ -207,7 +207,7 @@ export const ERROR_CODES = {
     cause:
       'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; until then, new changes are kept in the backlog and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 
@@ -246,7 +246,7 @@ export const ERROR_CODES = {
     exit: 10,
     cause: 'A newer version of etcd-ops wrote this message or record in NATS.',
     remedy:
-      'Upgrade this service or command too. Until then, it skips the messages and records that it cannot read, and processes all others.',
+      'Upgrade this service or command too. Until you upgrade, it skips the messages and records that it cannot read, and processes the rest.',
     // A retry may succeed, because a service of a newer version may process the message by then.
     retriable: true,
   },
@@ -265,7 +265,7 @@ export const ERROR_CODES = {
 
   PROOF_FAILED: {
     exit: 11,
-    cause: 'Verification found a difference in data that must be identical, or a test restore did not pass.',
+    cause: 'Two copies of data that must be identical were found to differ, or a test restore did not pass.',
     remedy: 'Do not rely on the backup that the message names. Take a new full snapshot, and check the cluster.',
     retriable: false,
   },
@@ -274,7 +274,7 @@ export const ERROR_CODES = {
     exit: 13,
     cause: 'A backup is encrypted, and none of the available identities can decrypt it.',
     remedy: (say) =>
-      `Specify a private key (identity) that matches one of the public keys that the backup was encrypted to. Use ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
+      `Specify a private key (identity) for this backup. It must match one of the public keys that were used to encrypt the backup. Use ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
   },
   IDENTITY_COMMAND_FAILED: {
@@ -312,7 +312,8 @@ export const ERROR_CODES = {
   RECOVERY_RUNNING: {
     exit: 7,
     cause: 'Another recovery of these hosts has not finished.',
-    remedy: 'Wait for that recovery to finish. If its command was interrupted, its lock expires within two minutes.',
+    remedy:
+      'Wait for that recovery to finish. If that recovery was interrupted, its lock on the hosts expires within two minutes.',
     retriable: false,
   },
   SECRET_UNREADABLE: {
@@ -355,7 +356,7 @@ export const ERROR_CODES = {
   },
   MEMORY_FULL: {
     exit: 12,
-    cause: "The work would exceed the memory limit of a service's container.",
+    cause: "The operation would exceed the memory limit of a service's container.",
     remedy: "Increase the container's memory limit.",
     retriable: false,
   },

@@ -61,7 +61,8 @@ export const ETCD_ERROR_CODES = {
   },
   ETCD_NAMESPACED: {
     exit: 8,
-    cause: 'The endpoint is a gRPC proxy with --namespace, so its watches and its snapshots contain different keys.',
+    cause:
+      'The endpoint is a gRPC proxy with --namespace, so the keys in its watch events do not match the keys in its snapshots.',
     remedy: 'Use the client URLs of the members themselves, or of a proxy without --namespace.',
     retriable: false,
   },
@@ -118,7 +119,8 @@ export const ETCD_ERROR_CODES = {
     exit: 8,
     cause:
       "The cluster's history has diverged from the changes that were captured, for example because etcd was restored.",
-    remedy: 'A new timeline begins automatically; earlier timelines stay restorable.',
+    remedy:
+      'The backups automatically continue in a new timeline (a separate backup history). Earlier timelines stay restorable.',
     retriable: false,
   },
 } as const satisfies Record<string, ErrorCodeFacts>;

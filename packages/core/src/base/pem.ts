@@ -71,7 +71,7 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
     throw new UnusablePemError(
       { en: 'it is a PKCS #7 bundle (.p7b)', zh: '它是 PKCS #7 证书包（.p7b）' },
       {
-        en: 'Take the certificates out of it: `openssl pkcs7 -print_certs -in <file> -out <new file>`.',
+        en: 'Extract the certificates from the file: `openssl pkcs7 -print_certs -in <file> -out <new file>`.',
         zh: '请从中取出证书：`openssl pkcs7 -print_certs -in <文件> -out <新文件>`。',
       },
     );
@@ -117,7 +117,7 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
     return new UnusablePemError(
       { en: `its ${what.en} has no END line, so the file is truncated`, zh: `${what.zh}没有结尾：文件被截断了` },
       {
-        en: 'Copy it again, from -----BEGIN to the line -----END.',
+        en: 'Copy the text again, including the -----BEGIN and -----END lines.',
         zh: '请重新复制，从 -----BEGIN 到 -----END 一行。',
       },
     );

@@ -29,7 +29,8 @@ export const STORE_ERROR_CODES = {
   REMOVAL_INCOMPLETE: {
     exit: 9,
     cause: 'Some of the data that should be deleted is still in use or protected.',
-    remedy: 'Release the items that the report lists as in use or protected. Then run the same command again.',
+    remedy:
+      'The report lists what is in use or protected. Stop using those backups, or remove their protection. Then run the same command again.',
     retriable: false,
   },
   STORE_NO_BUCKET: {

@@ -86,11 +86,11 @@ const WITHOUT_LOG =
  */
 const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
-    `${count} of the objects that this revision needs are marked for removal, including ${key}. Pin the revision if you want to keep it.`,
+    `${count} of the backup files that this revision needs are marked for removal, including ${key}. Pin the revision if you want to keep it.`,
   onlyPrefixes: ({ prefixes, count }: { prefixes: string[]; count: number }) =>
-    `The database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. Any etcd users and roles of the cluster are all included.`,
+    `The database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. All etcd users and roles of the cluster are included.`,
   pinnedWhileMarked: ({ count }: { count: number }) =>
-    `${count} of the objects that this revision needs had been marked for removal, so a garbage collection that is running now may still delete them. Run \`list\` in a minute to check that the revision is still restorable.`,
+    `${count} of the backup files that this revision needs had been marked for removal, so a garbage collection that is running now may still delete them. Run \`list\` in a minute to check that the revision is still restorable.`,
   recordNotRenewed: ({ problem }: { problem: string }) =>
     `The target keeps its earlier cluster.json, which may list encryption keys that are no longer in use: ${problem}`,
   damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>
@@ -129,13 +129,13 @@ const TEXTS = {
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
     `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads those changes once it runs again, so start it before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
-    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. Any changes that are still missing after that exist only in etcd's own data.`,
+    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. If changes are still missing then, they exist only in etcd's own data.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
   timeInFuture: ({ time }: { time: string }) =>
-    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so this state has the newest changes, including any that you want to undo. Check the date and the time zone.`,
+    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so the newest state was selected. It includes any changes that you wanted to undo. Check the date and the time zone.`,
   clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>
-    `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${grouped(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is that much ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
+    `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${grouped(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is the same number of seconds ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
   afterDeletion: ({ time, timeline, revision }: { time: string; timeline: number; revision: number }, say: Surface) =>
     `THIS STATE IS AFTER A DELETION that raised an alarm at ${time}. The state before it is revision ${revision} of timeline ${timeline}, and ${say.command('deleted')} shows what was deleted.`,
   versionsNotSeen: ({ code }: { code: string }) =>
@@ -146,7 +146,7 @@ const TEXTS = {
   ) =>
     `Timeline ${others} also has a revision ${revision}. This state is from timeline ${timeline}, the newest. Use ${say.option('timeline')} to select another timeline.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
-    `The full snapshot of revision ${full} is cut back to revision ${revision}, by removing its later changes. Leases that ended between these revisions are unknown, and users and roles are those of revision ${full}.`,
+    `The full snapshot of revision ${full} is cut back to revision ${revision}, by removing its later changes. Leases that ended between these two revisions are unknown. Users and roles are restored as they were at revision ${full}.`,
   usersChangedLater: ({ time }: { time: string }) =>
     `Users, roles or passwords had changed by ${time}, but this state has the earlier users, roles and passwords. Repeat those changes after you start etcd.`,
   passwordsKept: ({ users }: { users: string[] }) =>
@@ -159,9 +159,9 @@ const TEXTS = {
     `This restore has different members (${restored}) than the cluster had (${recorded}). To restore the original members, give: ${flags}`,
   wouldBeRefused: ({ problem }: { problem: string; problemZh: string }) => `This restore would be refused: ${problem}`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
-    `Timeline ${newer} had begun by the requested time, but has no backup that is known to be from that time or earlier, so this state is from timeline ${timeline}.`,
+    `Timeline ${newer} had begun by the requested time, but has no backup that is known to be from that time or earlier. This state is therefore from the earlier timeline ${timeline}.`,
   timesEncrypted: ({ key }: { key: string }, say: Surface) =>
-    `The timestamps in ${key} are encrypted. With ${say.option('identity-file')}, this time may resolve to a later revision.`,
+    `The timestamps in ${key} are encrypted. With ${say.option('identity-file')}, this time can be looked up more precisely, so a later revision may be selected.`,
   timeUncertain: ({ first, last, from, to }: { first: number; last: number; from: string; to: string }) =>
     `The exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}. This is the state before all of those revisions.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
@@ -177,7 +177,7 @@ const TEXTS = {
   kubernetesSearchFailed: (_facts: Record<string, never>) =>
     'This state could not be inspected. If it belongs to a Kubernetes cluster, it may need retired encryption keys, or contain terminating namespaces.',
   raftTermFalls: (_facts: Record<string, never>) =>
-    'The restore resets the raft term. If the cluster keeps its ID, restart the clients that reject a lower term, such as Patroni.',
+    'The restore resets the raft term. Some clients, such as Patroni, reject a lower term from the same cluster ID. If the cluster keeps its ID, restart the clients of that kind.',
   v2KeysLost: ({ names, host, save }: { names: string[]; host?: string | undefined; save: string }) =>
     `${names.length === 0 ? 'Keys of the v2 API, if there are any,' : `The keys of the v2 API (${names.join(', ')})`} are not in any backup, so a recovered cluster will not have them. Save them${host === undefined ? '' : ` on ${host}`} with \`${save}\`.`,
   certificatesExpired: ({ host, paths }: { host: string; paths: string[] }) =>
@@ -191,7 +191,7 @@ const TEXTS = {
   alarmsRestored: ({ alarms }: { alarms: readonly string[] }, say: Surface) =>
     `The backup contains the alarm ${alarms.join(' and ')}, so the new cluster refuses writes, and /health fails, until you run \`etcdctl alarm disarm\`. ${say.option('clear-alarms')} removes the alarms.`,
   historyCutToSize: (facts: DroppedFacts, say: Surface) =>
-    `${droppedHistory(facts)}, so that the database keeps the size that the backups show. The backups do not record how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
+    `${droppedHistory(facts)}, so that the restored database is about as large as the original was, according to the backups. The backups do not record how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
   historyCutToQuota: (facts: DroppedFacts, say: Surface) =>
     `${droppedHistory(facts)}, because it would leave no space for new writes within the quota. ${stillInBackups(say)}`,
   historyOverQuota: (facts: QuotaFacts, say: Surface) =>
@@ -206,7 +206,8 @@ const TEXTS = {
     `Every other member must get the same revision: ${ask}, even if there are newer backups when you restore those members.`,
   formerName: ({ former, cluster }: { former: string; cluster: string }) =>
     `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
-  plannedByNames: (_facts: Record<string, never>) => 'Based on object names only: no object was read yet.',
+  plannedByNames: (_facts: Record<string, never>) =>
+    'Based on object names only: the contents of the backup files have not been read yet.',
   logEndTorn: ({ path, rule }: { path: string; rule: string }) =>
     `${path}: the last record was only partly written (${rule}); etcd discards it`,
   raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
@@ -219,7 +220,7 @@ const TEXTS = {
   replacesOtherCluster: ({ own, backedUp }: { own: string; backedUp: string }) =>
     `The old data belongs to cluster ${own}, but the backups belong to cluster ${backedUp}. Check --cluster-name before you start etcd.`,
   replacesNewerData: ({ revision }: { revision: number }) =>
-    `The old data reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after its next delta.`,
+    `The old data reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
     `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
   logMissing: (_facts: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,
@@ -231,7 +232,7 @@ const TEXTS = {
   logTxnsInDoubt: ({ count }: { count: number }) =>
     `The log contains ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones reject. The files do not record which patch release wrote them, so the restore applied every write that etcd may have acknowledged. Use \`restore --from-version\` to specify the release.`,
   logOutcomesUnknown: ({ count }: { count: number }) =>
-    `The log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd got a different result than this restore, later revisions and conditional writes differ from those in the original cluster. Check the newest keys.`,
+    `The log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd handled them differently from this restore, later revisions and conditional writes differ from those in the original cluster. Check the newest keys.`,
   logAuthChangesLost: ({ count }: { count: number }) =>
     `${counted(count, 'change')} of users or roles in the log could not be applied. Check the users and roles.`,
   sizeUncertain: ({ problem }: { problem: string }) =>

@@ -55,7 +55,7 @@ export const GIVE_ENDPOINTS = manual('give-endpoints', {
 
 /** A hint for repair commands, which only print the steps for each host unless they have SSH settings. */
 export const WITH_SSH = {
-  en: '(add --ssh user@host unless init has saved the hosts)',
+  en: '(add --ssh user@host, unless init has saved the ssh addresses of the hosts)',
   zh: '（若 init 未保存主机，请加上 --ssh user@host）',
 };
 
@@ -348,7 +348,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
             },
         // A hung member can look merely unreachable, because the other members stay connected while its host still accepts TCP data.
         manual: manual('give-endpoints', {
-          en: `${renderOn(GIVE_ENDPOINTS.text).en} If a member does not respond on its own host either, it is hung, so restart it.`,
+          en: `${renderOn(GIVE_ENDPOINTS.text).en} If a member does not respond even on its own host, it is hung, so restart it.`,
           zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
         }),
       }),
@@ -382,7 +382,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
     const command = runCommand(['recover', 'member', ...words], {
-      en: 'Do not restore from the data that differs. Replace the damaged member',
+      en: 'Do not restore from the member whose data differs. Replace the damaged member',
       zh: '不要用这些数据恢复。请更换损坏的成员',
     });
     return [{ problem: 'member-differs', members: words, message, command }];
@@ -390,7 +390,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   if (equal.value === 'no') {
     const message = { en: `The members hold different data, and ${en}.`, zh: `各成员的数据不一致，且${zh}。` };
     const choose = manual('choose-data', (say) => ({
-      en: `Start the members that are down, so that a majority can show which data is correct. Otherwise, stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
+      en: `Start the members that are down, so that a majority can show which data is correct. If that is not possible, stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
       zh: `请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 ${say.command('recover', 'quorum')} 从备份重建集群。`,
     }));
     return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];

@@ -201,7 +201,7 @@ export function partitionedError(endpoints: readonly string[], majority: readonl
   });
   return new AdvisedError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The etcd at ${at} is no longer in the same cluster as ${names.join(', ')}, which are still running but cannot be queried from here`,
+      en: `The etcd at ${at} is no longer in the same cluster as ${names.join(', ')}, and those members are still running but cannot be queried from here`,
       zh: `${at} 上的 etcd 已脱离 ${names.join('、')}；这些成员仍在运行，但无法从本机访问`,
     },
     wayOut: { manual: step },

@@ -11,7 +11,7 @@ export const APPLY_PROBLEMS = {
         zh: `集群 ${name} 已不再备份：多集群部署重建之前包含该集群，而现在的配置文件中没有它。`,
       },
       advice: {
-        en: 'Add the cluster to the fleet file, and apply the file. Only if the cluster needs no more backups, confirm its removal:',
+        en: 'Add the cluster to the fleet file, and apply the file. If the cluster needs no more backups, confirm its removal instead:',
         zh: '请把该集群加入配置文件并应用。仅当该集群不再需要备份时，才确认移除：',
       },
       command: ['cluster', 'remove', '--cluster-name', name],

@@ -158,7 +158,7 @@ function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   }
   const until = formatTime(pinnedUntil ?? '');
   return (say) => ({
-    en: `The state before the deletion is pinned until ${until}, so that the undelete command below can restore it. Only if the deletion was intended, run ${say.command('unpin', pin)} to remove the pin and clear this alarm. `,
+    en: `The state before the deletion is pinned until ${until}, which protects it from automatic cleanup, so that the undelete command below can restore it. If you are sure that the deletion was intended, run ${say.command('unpin', pin)} to remove the pin and clear this alarm. `,
     zh: `删除前的状态已固定至 ${until}，可用下面的 undelete 找回。仅当确属有意删除时，才用 ${say.command('unpin', pin)} 释放该状态并结束此告警。`,
   });
 }
@@ -180,11 +180,11 @@ function adviseAfterLoss({
   const restorable = { en: `The earlier state can be restored with ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
   const unpinned = isSameTimeline
     ? {
-        en: 'The alarm clears when retention deletes the earlier state. Pin that state to keep it longer.',
+        en: 'The alarm clears when retention deletes the backups of the state before the loss. Pin that state to protect it from deletion.',
         zh: '保留策略清理该状态后，告警结束。固定点会推迟清理。',
       }
     : {
-        en: 'The daemon will pin the earlier state when it uploads the next delta.',
+        en: 'The daemon will pin the earlier state (protect it from deletion) when it uploads the next incremental backup.',
         zh: '守护进程上传下一个增量备份时会固定该状态。',
       };
   const end = (say: Surface): LocalizedText =>

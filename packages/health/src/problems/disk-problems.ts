@@ -21,7 +21,7 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 上守护进程内置的 NATS 的数据无法使用，已移至 ${path}。`,
     },
     advice: {
-      en: 'The daemon catches up from etcd automatically. Delete that directory if the backups have no new gap.',
+      en: 'The daemon catches up from etcd automatically. If no revisions are missing from the backups afterwards, delete the moved directory.',
       zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。',
     },
     lead: { en: 'To check for gaps:', zh: '查找缺口：' },
@@ -36,7 +36,7 @@ function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again. In that case, delete the directory if the backups have no new gap.',
+      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again. If no revisions are missing from the backups after that, delete the directory.',
       zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。',
     },
     lead: { en: 'To test the backups:', zh: '检查备份：' },

@@ -103,7 +103,7 @@ export const ETCD_PROBLEMS = {
           zh: `etcd 不足法定人数，无法写入：${answers(facts).zh}。`,
         },
         advice: {
-          en: `${first.en} If a majority is permanently lost, rebuild the cluster from the newest data in the surviving members and the backups ${WITH_SSH.en}:`,
+          en: `${first.en} If a majority is permanently lost, rebuild the cluster from the surviving members or the backups, whichever has the newest data ${WITH_SSH.en}:`,
           zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群${WITH_SSH.zh}：`,
         },
         command: ['recover', 'quorum'],
@@ -161,7 +161,7 @@ export const ETCD_PROBLEMS = {
                   zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
                 },
             advice: {
-              en: `Check the hosts that do not respond. The following command refuses to run while there is a quorum. If a majority is permanently lost, use it to rebuild the cluster ${WITH_SSH.en}:`,
+              en: `Check the hosts that do not respond. The following command refuses to run while there is a quorum. If a majority is permanently lost, use the command to rebuild the cluster ${WITH_SSH.en}:`,
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
@@ -187,7 +187,7 @@ export const ETCD_PROBLEMS = {
               zh: `${listed(members).zh} 的数据与其他成员不一致。`,
             },
             advice: {
-              en: 'Do not restore from the data that differs. Replace the damaged member:',
+              en: 'Do not restore from the member whose data differs. Replace the damaged member:',
               zh: '不要用这些数据恢复。请更换损坏的成员：',
             },
             command: ['recover', 'member', ...members],

@@ -26,7 +26,7 @@ const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
       zh: '最新的备份与此 etcd 的历史不符，恢复将得到不同的数据。',
     },
     advice: {
-      en: 'If etcd was just restored, its daemon will start a new timeline. Otherwise, a clone of the host may be writing these backups, so stop the daemon on the clone. To see which host writes the backups:',
+      en: 'If etcd was just restored, its daemon will start a new timeline (a separate backup history). Otherwise, a clone of the host may be writing these backups. In that case, stop the daemon on the clone. To see which host writes the backups:',
       zh: '若 etcd 刚被恢复，其守护进程会开始新的时间线。否则被备份的可能是克隆的主机，请停止那里的守护进程。查看哪台主机在写入：',
     },
     command: ['status', '--verbose'],
@@ -140,7 +140,7 @@ export const INVARIANT_PROBLEMS = {
     page: REPAIRS_PAGE,
     describe: ({ recipients }) => ({
       message: {
-        en: `The newest backups are not encrypted to ${recipients.join(', ')}, so a restore still needs an earlier private key.`,
+        en: `The newest backups are not encrypted to ${recipients.join(', ')}, so a restore still needs an earlier private key, from before the encryption keys were changed.`,
         zh: `最新的备份没有为 ${recipients.join('、')} 加密，恢复时仍需要此前的私钥。`,
       },
       ...TAKE_FULL,
@@ -269,7 +269,7 @@ export const INVARIANT_PROBLEMS = {
         zh: `主机 ${host} 加密所用的密钥与存储中 cluster.json 的记录不同。`,
       },
       advice: {
-        en: 'If no other host uses the listed keys, someone has tampered with cluster.json, so replace the credentials of the store. If another host does use them, set up this host again with the recovery key:',
+        en: 'If no other host uses the keys listed in cluster.json, someone has tampered with that file. In that case, replace the credentials of the store. If another host does use those keys, set up this host again with the recovery key:',
         zh: '若其他主机都不使用所记录的密钥，说明有人篡改了 cluster.json，请更换存储的凭证；否则请用恢复密钥重新设置该主机：',
       },
       command: ['init', '--overwrite'],

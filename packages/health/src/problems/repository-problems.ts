@@ -103,7 +103,7 @@ export const REPOSITORY_PROBLEMS = {
         zh: `最新的全量备份属于集群 ${stored}，而 endpoint 上的是 ${live}。`,
       },
       advice: {
-        en: 'This is expected after a restore, until the next full snapshot is uploaded. A daemon that reports REPOSITORY_IN_USE uploads no snapshots, so follow the advice of that error first. If etcd was not restored, check --endpoints and --cluster-name, and give each cluster its own repository. To see which cluster the backups belong to:',
+        en: 'This is expected after a restore, until the next full snapshot is uploaded. If the daemon reports REPOSITORY_IN_USE, fix that error first, because no snapshot is uploaded until then. If etcd was not restored, check --endpoints and --cluster-name, and give each cluster its own repository. To see which cluster the backups belong to:',
         zh: '恢复之后、下一次全量备份存入之前，出现此情况属于正常。报告 REPOSITORY_IN_USE 的守护进程不会存入备份，请先按该错误的建议处理。若 etcd 未曾恢复，请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
       },
       command: ['info'],
@@ -196,7 +196,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
         advice: (say) => ({
-          en: `Those revisions were deleted or never captured. This warning clears when the missing files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a pinned state was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
+          en: `Those revisions were deleted or never captured. This warning clears when the missing files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a state that you had pinned (protected from deletion) was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
           zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
         }),
         command: ['list'],
@@ -215,7 +215,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `${host} 的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${seconds} 秒。`,
         },
         advice: {
-          en: 'Either clock may be wrong, so synchronise both (NTP). To restore a state from the period in which the clocks differed, select it by revision instead of by time.',
+          en: 'Either clock may be wrong, so synchronise both (NTP). Backups made while the clocks differed may have wrong times, so select them by revision instead of by time.',
           zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。',
         },
         lead: { en: 'Compare the clocks on that host:', zh: '在该主机上比较时钟：' },

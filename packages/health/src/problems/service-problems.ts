@@ -74,7 +74,7 @@ const STANDING_BY: ProblemTexts = {
     zh: '本机的守护进程是备用守护进程，且没有活动守护进程续期租约，新的变更可能没有备份。',
   },
   advice: {
-    en: 'The standby becomes active automatically, but only if the store accepts writes and etcd responds.',
+    en: 'The standby becomes active automatically once the backup store accepts writes and etcd responds.',
     zh: '备用守护进程会自动成为活动守护进程，前提是存储可以写入且 etcd 有响应。',
   },
   lead: CHECK,
@@ -150,7 +150,7 @@ export const SERVICE_PROBLEMS = {
         zh: `主机 ${host} 的备用守护进程没有运行，因此备份无法故障转移到该主机。`,
       },
       advice: {
-        en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it' : '. Then check the status'}:`,
+        en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it to clear this warning' : '. Then check the status'}:`,
         zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
       },
       command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
@@ -198,7 +198,7 @@ export const SERVICE_PROBLEMS = {
           }
         : {
             message: {
-              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose one of the two hosts.`,
+              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose between the backups of the two hosts.`,
               zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
             },
             advice: (say) => ({
@@ -225,7 +225,7 @@ export const SERVICE_PROBLEMS = {
         },
         // A server that starts on a full disk cannot load its streams, and looks empty.
         advice: withNatsDiskAdvice({
-          en: `The stored backups do not need NATS. Run \`etcd-ops apply\` with the fleet's file again. Without that file, rebuild the fleet from its store${store.en}; add --replicas 3 for three NATS nodes:`,
+          en: `The existing backups can be restored without NATS. Run \`etcd-ops apply\` with the fleet's file again. Without that file, rebuild the fleet from its store${store.en}; add --replicas 3 for three NATS nodes:`,
           zh: `已保存的备份不依赖 NATS。请用集群配置文件重新执行 \`etcd-ops apply\`。若没有该文件，可从存储${store.zh}重建；三节点 NATS 请加上 --replicas 3：`,
         }),
         command: ['fleet', 'rebuild', ...storeFlags],

@@ -88,7 +88,7 @@ export const UPKEEP_PROBLEMS = {
       advice:
         reader === undefined
           ? {
-              en: 'Garbage collection has not run since the last full snapshots. Check whether the garbage-collector service is running:',
+              en: 'Garbage collection has not run since the most recent full snapshots were taken. Check whether the garbage-collector service is running:',
               zh: '最近的全量备份之后没有执行垃圾回收。查看是否有 garbage-collector 在运行：',
             }
           : {
@@ -108,7 +108,7 @@ export const UPKEEP_PROBLEMS = {
         zh: '守护进程没有加密备份的私钥，因此无法执行恢复测试。',
       },
       advice: {
-        en: 'Either give the daemon the key with --identity-file, or run this test restore every day on a host where ETCD_OPS_IDENTITY_FILE names the key:',
+        en: 'Give the daemon the private key with --identity-file. Alternatively, set ETCD_OPS_IDENTITY_FILE to the key file on another host, and run this test restore there every day:',
         zh: '可以用 --identity-file 把私钥交给守护进程，也可以每天在已用 ETCD_OPS_IDENTITY_FILE 指定私钥的主机上执行以下恢复测试：',
       },
       command: ['verify', '--prove', '--newest', '--record'],

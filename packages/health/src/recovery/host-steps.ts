@@ -9,7 +9,7 @@ export const STEPS = {
     zh: '把恢复的数据复制到各主机，并校验。',
   },
   'restore-files': {
-    en: 'Restore the host files on empty hosts, and start their kubelets.',
+    en: 'Restore the host files (such as certificates and manifests) on empty hosts, and start their kubelets.',
     zh: '写入空白主机的文件，并启动其 kubelet。',
   },
   'stop-kubernetes': {

@@ -202,7 +202,7 @@ export function isUnusable(error: unknown): boolean {
 function tooMany(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `More than ${EVENTS_MAX} keys were deleted in this period`,
+      en: `More than ${EVENTS_MAX} keys were deleted in this period, which is too many to list`,
       zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
     },
     remedy: (say) => ({

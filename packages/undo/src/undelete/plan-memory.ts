@@ -50,7 +50,7 @@ export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 function tooLarge(bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, which is the limit for planning in a service`,
+      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, which is the most that an etcd-ops service may use to plan an undelete`,
       zh: `所选的 key 需要超过 ${bytesMax / MIB} MiB 的内存，即服务中单个计划的上限`,
     },
     remedy: {
@@ -62,6 +62,6 @@ function tooLarge(bytesMax: number): EtcdOpsError {
 
 function busy(bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('PLANS_BUSY', {
-    message: `Other requests are using too much of the ${bytesMax / MIB} MiB of memory that is available for planning`,
+    message: `There is not enough memory to plan this undelete, because other requests are using too much of the shared ${bytesMax / MIB} MiB`,
   });
 }

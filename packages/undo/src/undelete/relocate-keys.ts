@@ -91,7 +91,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `The copy ${key} would be written among the objects of the API server below ${root}/`,
+        en: `Cannot write a copy to ${key}: that key is among the objects of the API server below ${root}/`,
         zh: `副本 ${key} 会落在 API server 位于 ${root}/ 之下的对象中`,
       },
       remedy: (say) => ({
@@ -105,7 +105,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
 function nameCollision(key: Buffer): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The copy ${keyText(key)} would overwrite a selected key, or a protected key that etcd-ops never writes`,
+      en: `Cannot write a copy to ${keyText(key)}: that key is either one of the keys being copied, or a protected key that etcd-ops never writes`,
       zh: `副本 ${keyText(key)} 会占用所选 key 或 etcd-ops 绝不写入的 key 的名称`,
     },
     remedy: (say) => ({ en: `Choose another ${say.option('to-prefix')}.`, zh: '请换一个 --to-prefix。' }),

@@ -173,7 +173,7 @@ async function requirePrepared(
   if (missing !== '') {
     const command = `\`etcd-ops restore --files-to files --files-host ${hostname}\``;
     throw failedOn(shell, {
-      en: `the control plane needs ${missing}, but a recovery does not write to that location; unpack the files with ${command}, and copy what is missing to the host`,
+      en: `the control plane needs ${missing}, but a recovery does not restore files to that location; unpack the files with ${command}, and copy what is missing to the host`,
       zh: `控制平面需要 ${missing}，而恢复不会写入该位置；请用 ${command} 解出文件后自行复制`,
     });
   }
@@ -203,7 +203,7 @@ function needsRecoveryKey({ host }: HostFilesEntry): EtcdOpsError {
       zh: `${host} 上没有配置 etcd，而它的备份文件只能用恢复密钥解密`,
     },
     remedy: {
-      en: 'Nothing was changed. Pass the recovery key with --identity-file. Files from before a key rotation need the previous recovery key.',
+      en: 'Nothing was changed. Pass the recovery key with --identity-file. Files that were backed up before a key rotation need the recovery key that was in use at that time.',
       zh: '未改动任何内容。请用 --identity-file 给出恢复密钥。密钥轮换之前备份的文件需要先前的恢复密钥。',
     },
   });

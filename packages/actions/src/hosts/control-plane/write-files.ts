@@ -63,7 +63,7 @@ const START_KUBELET = `mkdir -p "$root${MANIFESTS}"
 systemctl daemon-reload; systemctl enable --quiet kubelet; systemctl reset-failed kubelet 2>/dev/null || :; systemctl restart kubelet
 started=$(systemctl show -p MainPID kubelet); sleep 3
 [ "$started" != MainPID=0 ] && [ "$started" = "$(systemctl show -p MainPID kubelet)" ] ||
-  fail 'the kubelet does not keep running with its restored files; see journalctl -u kubelet'`;
+  fail 'the kubelet does not keep running after its files were restored; see journalctl -u kubelet'`;
 
 /** Returns the directory in which a recovery saves the files that it replaces, each under its original path. */
 export function keptFilesFolder(token: string): string {

@@ -56,7 +56,9 @@ export const liveTimelineSchema = z.object({
     .int()
     .min(0)
     .exactOptional()
-    .describe('Absent if the cluster continues no timeline, such as after a restore that is not backed up yet'),
+    .describe(
+      'Absent if the history of the cluster matches no history in the backups, for example after a restore that is not backed up yet',
+    ),
 });
 export type LiveTimeline = z.infer<typeof liveTimelineSchema>;
 

@@ -23,7 +23,7 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   const isBegun = existsSync(join(dataDir, asideName(id)));
   if (!isBegun && !existsSync(join(dataDir, stagedName(id), FILLED))) {
     throw new EtcdOpsError('DATA_DIR_BROKEN', {
-      message: `${dataDir} does not contain the restored data. Check that it is the same volume that the restore was written to`,
+      message: `${dataDir} does not contain the restored data. Check that this directory is on the volume that the restore was written to`,
     });
   }
   const hasWork = existsSync(join(dataDir, stagedName(id)));

@@ -81,7 +81,7 @@ export function readRefused(error: unknown): never {
   throw new EtcdOpsError('KUBERNETES_FAILED', {
     message: { en: `The API server rejected a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
     remedy: (say) => ({
-      en: `Use a kubeconfig that has permission for this read, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
+      en: `Use a kubeconfig that has permission to read these objects, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
       zh: '请改用具有该权限的 kubeconfig，或用 --namespace 和 --kind 缩小范围。',
     }),
   });

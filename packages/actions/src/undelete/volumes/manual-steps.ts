@@ -58,7 +58,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
     const commands = returnCommands(named.filter(({ state, claim }) => state === 'kept' && !awaited.has(claim)));
     if (commands.length > 0) {
       sentences.push({
-        en: 'Afterwards, and only while the claim is bound, restore the original reclaim policy with:',
+        en: 'Afterwards, make sure that the claim is bound. Only then restore the original reclaim policy with:',
         zh: '此后，且仅在 PVC 已绑定时，可用此命令恢复原来的回收策略：',
       });
     }
@@ -102,7 +102,7 @@ export function oldDiskSteps(
       const [names, old] = [claims.map(objectName).join(', '), own.map(({ volume }) => volume).join(', ')];
       return {
         text: {
-          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause everything else that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
+          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause every other workload or controller that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
           zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${old} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
         },
         commands: [

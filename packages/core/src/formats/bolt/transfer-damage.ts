@@ -39,7 +39,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
       return damaged(
         'was copied as text: each byte 0A in it became 0D 0A, as FTP in text mode and `autocrlf` of git do',
         {
-          en: "Copy it again in binary mode. If the original is lost, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` reverses the conversion. The hash at the end of the file then verifies the result.",
+          en: "Copy it again in binary mode. If the original is lost, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` reverses the conversion. The checksum at the end of the file then shows whether the repair worked.",
           zh: "请以二进制模式重新复制。若原文件已不存在，可用 `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` 还原；文件末尾的哈希可以验证结果。",
         },
       );

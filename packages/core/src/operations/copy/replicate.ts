@@ -99,7 +99,7 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
       zh: `${place} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
     },
     remedy: {
-      en: `If the primary store is only unreachable, make it available again. A cloned host or a recovery drill needs its own off-site store. If this store permanently replaces the primary store, delete ${key} in the off-site copy.`,
+      en: `If the primary store is only unreachable, make it available again. A cloned host or a recovery drill needs its own off-site store. If you have permanently replaced the primary store with the store that you are copying from, delete ${key} in the off-site copy.`,
       zh: `若主存储只是暂时无法访问，请将其恢复。克隆的主机或恢复演练需要单独的异地存储。若本存储要永久取代主存储，请删除异地副本中的 ${key}。`,
     },
     facts: { key },

@@ -144,7 +144,7 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   if (mismatch.kind === 'unknown') {
     return new EtcdOpsError('STORE_EXISTS', {
       message: {
-        en: `The backups of ${cluster} in ${place} were started independently of the source, and it could not be verified that both stores have backups of the same cluster`,
+        en: `The backups of ${cluster} in ${place} were started independently of the source store. It could not be verified that both stores have backups of the same cluster`,
         zh: `${place} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
       },
       remedy: {

@@ -193,7 +193,7 @@ class CachedRuns extends SingleRuns {
       throw new DamagedObjectError('OBJECT_DAMAGED', full, {
         rule: `it was damaged after it had been checked: ${describeError(cause)}`,
         remedy: {
-          en: 'Try again. The next attempt uses other backups for this point in time, if there are any.',
+          en: 'Try again. If other backups cover this point in time, the next attempt uses them instead of the damaged file.',
           zh: '请重试。若有其他备份，下次会改用它们恢复该时间点。',
         },
         cause,

@@ -159,11 +159,11 @@ export function refusePartialBump(
   if (dataDirs.length >= initialCluster.length) return;
   throw new EtcdOpsError('MEMBER_ALONE', {
     message: {
-      en: `The safe revision bump depends on the current time, so members that are restored separately would get different revisions, and this restore covers only ${dataDirs.length} of ${initialCluster.length} members`,
+      en: `The safe revision bump depends on the current time, so members that are restored separately would get different revisions. This restore covers only ${dataDirs.length} of ${initialCluster.length} members`,
       zh: `安全的 revision 提升量取决于当前时间，分别恢复的成员会得到不同的 revision，而本次只恢复 ${initialCluster.length} 个成员中的 ${dataDirs.length} 个`,
     },
     remedy: (say) => ({
-      en: `Restore all members at once, or give all of them the same bump. At present, a bump by ${by} revisions, marked compacted, is safe (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
+      en: `Restore all members at once, or give all of them the same bump. At present, it is safe to bump by ${by} revisions and mark them as compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
       zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
     }),
     facts: { path: dataDirs[0]?.dataDir },

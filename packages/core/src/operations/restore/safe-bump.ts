@@ -100,7 +100,7 @@ const DAY_MS = 86_400_000;
 function explain(bump: Omit<SafeBump, 'explanation'>, latestMs: number): string {
   const rate = bump.rateIsAssumed
     ? `The cluster is assumed to have written ${bump.ratePerSecond} revisions per second since then, which is more than etcd can write and more than the backups show`
-    : `The cluster is assumed to have written ${bump.ratePerSecond} revisions per second since then, which is the highest rate that the backups do not rule out`;
+    : `The cluster is assumed to have written ${bump.ratePerSecond} revisions per second since then, which is the highest rate that is consistent with the backups`;
   const lag =
     latestMs === 0
       ? `The time of the last captured change is unknown, so it is assumed to be ${Math.ceil(bump.lagMs / 1000)} s ago, one day before the newest full snapshot`

@@ -51,7 +51,8 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 // - An object that cannot be decrypted on this host, or that garbage collection deleted in the meantime, does not count as damaged.
 // - Only full snapshots that were taken from the cluster can confirm a chain.
 
-const PROOF_REMEDY = 'Do not rely on this backup chain alone. See docs/operations/proofs.md#a-proof-failed.';
+const PROOF_REMEDY =
+  'Do not rely on this backup chain alone (the full snapshot and its deltas). See docs/operations/proofs.md#a-proof-failed.';
 
 export interface VerifyOptions {
   store: ObjectStore;
@@ -244,7 +245,8 @@ class Verification {
         kind: 'note',
         what,
         why,
-        remedy: 'No action is needed: either a merged delta contains the same lease records, or no backup needs them.',
+        remedy:
+          'No action is needed: the lease records in this file were either merged into another backup file, or are no longer needed.',
       });
     } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
@@ -394,7 +396,7 @@ class Verification {
 const DAMAGE_REMEDY =
   'Restores use other backups where possible. Find the cause (the disk, the store, or another program that writes to it), and take a full snapshot now.';
 const LEASES_REMEDY =
-  'Restores print a warning, and assume a TTL for leases that only this object records. Find the cause (the disk, the store, or another program that writes to it), and take a full snapshot now.';
+  'Restores print a warning, and use a default TTL for any lease that is recorded only in this file. Find the cause (the disk, the store, or another program that writes to it), and take a full snapshot now.';
 const GONE_REMEDY =
   'The object was lost or deleted. Restores use other backups where possible. Find the cause, and take a full snapshot now.';
 
@@ -457,12 +459,13 @@ function proofFindings(record: ProofRecord): Finding[] {
   else if (verdict === 'open') {
     const remedy = lacksKey
       ? UNREADABLE_REMEDY
-      : 'The chain can be compared once the next full snapshot or the next hash from etcd is stored.';
+      : 'These backups can be compared with etcd once the next full snapshot, or the next hash from etcd, has been uploaded.';
     findings.push({ id: lacksKey ? 'unreadable' : 'unproven', kind: lacksKey ? 'partial' : 'note', what, why, remedy });
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {
     if (outcome !== 'unusable') continue;
-    const remedy = 'No action is needed: this comparison was skipped, which does not mean that the chain is damaged.';
+    const remedy =
+      'No action is needed: this comparison was skipped, which does not mean that the backups are damaged.';
     findings.push({
       id: 'not-comparable',
       kind: 'note',

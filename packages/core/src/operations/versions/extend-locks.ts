@@ -243,7 +243,7 @@ export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOp
       zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
     },
     remedy: {
-      en: 'The credentials need permission to read and set object retention, and must be allowed to set a lock period as long as the requested one.',
+      en: 'The credentials need permission to read and set object retention. Also check that no policy limits the lock period to less than you requested.',
       zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
     },
     facts: { key: first.key },
@@ -267,7 +267,7 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
       zh: `${description} 用同一条策略锁定所有对象，无法单独延长`,
     },
     remedy: {
-      en: "Extend the bucket's retention period by the interval between two full snapshots.",
+      en: "Extend the bucket's retention period instead. Add as much time as passes between two full snapshots.",
       zh: '请将 bucket 的保留策略再延长两次全量备份的间隔。',
     },
   });
@@ -276,7 +276,7 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
 function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: {
-      en: `The locks on the newest backups and the pins were not extended, because the default lock period is unknown: ${description} does not report it, and no lock is visible on a newly written object`,
+      en: `The locks on the newest backups and the pinned backups were not extended, because the default lock period is unknown. ${description} does not report that period, and no lock is visible on a newly written object`,
       zh: `默认锁定时长未知，因此未延长最新备份和固定点的锁定：${description} 不显示该时长，新对象上也看不到锁定`,
     },
     remedy: {

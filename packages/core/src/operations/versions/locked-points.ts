@@ -113,7 +113,7 @@ export async function readProtection(
       return {
         kind: 'unknown',
         reason:
-          'no lock is visible on any backup: the backups are older than the lock setting, or the credentials have no permission to read locks',
+          'no lock is visible on any backup: the backups were written before locking was turned on, or the credentials have no permission to read locks',
       };
     }
     const isLiftable = [...locks.values()].some((lock) => lock?.mode === 'governance' && endOf(lock, nowMs) > 0);

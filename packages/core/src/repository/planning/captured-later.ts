@@ -95,7 +95,7 @@ export function newestNotRestorable(later: CapturedLater): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but later changes were captured: ${describeLater(later)}`,
     remedy: (say) =>
-      `Recover the missing objects from a copy of the repository or from older versions in the bucket. Or restore an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
+      `Recover the missing objects from a copy of the repository or from old object versions in the bucket. Or restore an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
     facts: {
       revision,
       timeline,

@@ -41,7 +41,7 @@ function assertInside(realRoot: string, relative: string, real: string): string 
   throw new EtcdOpsError('STORE_FAILED', {
     message: `${join(realRoot, relative)} leads through a symbolic link to ${real}`,
     remedy: {
-      en: 'Symbolic links inside the bucket directory are not followed. Make the bucket directory itself the link, or mount the other disk there.',
+      en: 'Symbolic links inside the bucket directory are not followed. To keep the backups on another disk, make the bucket directory itself a symbolic link, or mount that disk at the bucket directory.',
       zh: 'bucket 内部的符号链接不会被跟随：请让 bucket 本身成为链接，或把另一块磁盘挂载到该位置。',
     },
   });

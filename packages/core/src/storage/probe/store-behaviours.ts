@@ -100,7 +100,7 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
   await store.put(keyOf('first'), randomBytes(64), { ifAbsent: true });
   if (!store.capabilities.conditionalPut) {
     return no({
-      en: 'the store ignores or refuses the condition, or conditional writes are disabled in the settings',
+      en: 'the store ignores or refuses conditional writes, or conditional writes are disabled in the settings',
       zh: '存储忽略或拒绝该条件，或配置中已禁用条件写入',
     });
   }
