@@ -37,7 +37,7 @@ export const atCommand = defineCommand({
     zh: '针对过去的状态运行 kubectl、Helm、k9s 或 etcdctl',
   },
   description: {
-    en: "Runs a program against the cluster as it was at a point in time, and exits with the program's exit code. Without a program, it opens a shell. kubectl, Helm and k9s connect to a read-only Kubernetes API that is served from the backups, so neither an API server nor the cluster is needed. etcdctl connects to a temporary etcd that is started on a restored copy; writes to that copy are discarded. Environment variables that point these programs to the running cluster are overridden.",
+    en: "Runs a program against the cluster as it was at a point in time, and exits with the program's exit code. Without a program, it opens a shell. kubectl, Helm and k9s connect to a read-only Kubernetes API that is served from the backups, so neither an API server nor the cluster is needed. etcdctl connects to a temporary etcd that is started on a restored copy; writes to that copy are discarded. The command overrides any environment variables that would connect these programs to the running cluster.",
     zh: '针对集群过去的状态运行一个程序，并以该程序的退出码结束。未给出程序时打开一个 shell。kubectl、Helm 与 k9s 连接到基于备份的只读 Kubernetes API，无需 API server，也无需集群。etcdctl 连接到在恢复结果上启动的本机 etcd，对它的写入会被丢弃。使这些程序指向运行中集群的环境变量都会被替换。',
   },
   argument: {

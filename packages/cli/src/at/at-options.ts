@@ -33,7 +33,7 @@ export async function withMomentWord(options: AtOptions, typed: string | undefin
   if (word.kind === 'live') {
     const message = { en: '`at` shows only states that are in the backups', zh: '`at` 只显示备份中的状态' };
     const remedy = {
-      en: 'Use latest for the newest backup. To access the running cluster, run the program without etcd-ops.',
+      en: 'Use `latest` for the newest backup. To access the running cluster, run the program without etcd-ops.',
       zh: '最新的备份请写 latest；要访问运行中的集群，请直接运行该程序。',
     };
     throw new UsageError([{ message, remedy }]);

@@ -26,7 +26,7 @@ export function droppedNote(path: string, saved: CallOptions, flags: readonly st
   };
   if (flags.length === 0) return note;
   return {
-    en: `${note.en} To use those settings here too, add \`${shellLine(flags)}\`.`,
+    en: `${note.en} To use those settings for this command too, add \`${shellLine(flags)}\`.`,
     zh: `${note.zh}若它们在此同样适用，请加上 \`${shellLine(flags)}\`。`,
   };
 }

@@ -42,7 +42,7 @@ export const checkFlags = {
     zh: '只报告该时间点之后他人的改动，此前的改动视为已知',
   }),
   deletions: boolean({
-    en: 'fail while a deletion alarm is open, that is, until its pin is removed or expires',
+    en: 'fail while an alarm about deleted keys is open; the alarm closes when the pin that keeps the backup from before the deletion is removed or expires',
     zh: '存在删除告警所建的固定点时失败',
   }),
   recovery: boolean({

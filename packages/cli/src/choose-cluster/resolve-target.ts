@@ -176,7 +176,7 @@ function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
   const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
   const message = {
-    en: '--store-as-of needs direct access to the bucket, because a daemon or fleet can read only its current state',
+    en: '--store-as-of needs direct access to the bucket, because a daemon or fleet can read only the current state of the bucket',
     zh: '--store-as-of 需要直接访问 bucket：守护进程与多集群服务只能读取其当前状态',
   };
   const remedy = {

@@ -8,7 +8,7 @@ export const compactCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'combine the newest backup chain into a new full snapshot', zh: '将最新的备份链合并为新的全量备份' },
   description: {
-    en: 'Restores the newest backup into a temporary directory, and compacts it at the newest revision, or as --revision or --keep-history specifies. It then removes free pages, verifies the HashKV, and uploads the result as an additional full snapshot. It needs no etcd and deletes no backups. It exits with code 3 if there is nothing to do. To compact the history of a running etcd, use `recover space` instead.',
+    en: 'Restores the newest backup into a temporary directory, and compacts the restored database. By default it compacts at the newest revision; --revision or --keep-history selects an earlier revision. It then removes free pages, verifies the HashKV, and uploads the result as an additional full snapshot. It needs no etcd and deletes no backups. It exits with code 3 if there is nothing to do. To compact the history of a running etcd, use `recover space` instead.',
     zh: '处理的是备份；压缩运行中 etcd 的历史请用 `recover space`。在临时目录中恢复最新状态，压缩到最新 revision（或 --revision、--keep-history 指定的位置），重写并去除碎片，用 HashKV 校验后保存为一个新的全量备份。不需要 etcd；不删除任何备份，也不改动任何已有目录。无事可做时退出码为 3。',
   },
   flags: compactFlags,

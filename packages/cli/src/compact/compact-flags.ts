@@ -31,7 +31,7 @@ export const compactFlags = {
   tempDir: directory({
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
     defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-    en: 'temporary directory; needs free space of twice the database size',
+    en: 'temporary directory; needs twice as much free space as the size of the database',
     zh: '临时目录所在位置；需要两倍数据库大小的空间',
   }),
   ...packingFlags,

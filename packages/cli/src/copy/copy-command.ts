@@ -10,7 +10,7 @@ export const copyCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'copy backups into another store', zh: '将备份复制到另一个存储' },
   description: {
-    en: 'Copies the backups of a cluster into another store of any provider: all backups, one chain, or everything needed to restore from a given time on. Only missing objects are copied, so you can interrupt, repeat or schedule the command, and you can restore from the target at any time. Damaged objects are listed and skipped (exit code 4). It never deletes a backup, and never overwrites an object that has different content (exit code 9). Encrypted backups are copied without a key. The exit code is also 0 if there was nothing to copy.',
+    en: 'Copies the backups of a cluster into another store of any provider: all backups, one chain (a full snapshot and its deltas), or everything needed to restore from a given time on. Only missing objects are copied, so you can interrupt, repeat or schedule the command, and you can restore from the target at any time. Damaged objects are listed and skipped (exit code 4). It never deletes a backup, and never overwrites an object that has different content (exit code 9). Encrypted backups are copied without a key. The exit code is also 0 if there was nothing to copy.',
     zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时间点起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何备份，也绝不覆盖内容不同的同名备份（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
   },
   flags: copyFlags,

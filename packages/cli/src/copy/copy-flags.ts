@@ -19,7 +19,7 @@ export const copyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['newest', 'since'],
-    en: 'only this full snapshot, or the full snapshot of this pin, and the deltas after it',
+    en: 'only this full snapshot and the deltas after it; you can also name a pin to select its full snapshot',
     zh: '只复制该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   newest: boolean({
@@ -42,7 +42,7 @@ export const copyFlags = {
   }),
   keptOnly: boolean({
     conflicts: ['snapshot', 'newest', 'since'],
-    en: 'copy only the backups that the retention flags would keep in the target, so that backups deleted there by `gc apply` are not copied again',
+    en: 'copy only the backups that the retention flags would keep in the target; this avoids copying backups again after `gc apply` has deleted them from the target',
     zh: '不复制按保留策略参数在目标中不会保留的内容；在目标上以相同参数执行 gc apply 删除的内容不会再次复制',
   }),
   dryRun: boolean({ en: 'show what would be copied', zh: '只显示将要复制的内容' }),

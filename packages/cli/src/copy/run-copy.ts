@@ -208,7 +208,7 @@ function render(
   if (holdProblem !== undefined) {
     lines.push(
       ownText({
-        en: `the source could not be marked as in use (${holdProblem}), so only the grace period of garbage collection protects the objects while they are copied`,
+        en: `the source could not be marked as in use (${holdProblem}), so garbage collection may delete old backups during the copy, once their grace period has ended`,
         zh: `无法在源端登记占用（${holdProblem}）：复制期间只有保留策略的宽限期保护这些对象`,
       }),
     );

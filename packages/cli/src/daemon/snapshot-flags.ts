@@ -48,7 +48,7 @@ export const snapshotFlags = {
     zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
   }),
   likeDaemon: boolean({
-    en: 'add one full snapshot to existing backups, which are located as in `status`, using their recorded compression and confirmed public keys',
+    en: 'add one full snapshot to existing backups; finds the backups as `status` does, and reuses their compression and those of their public keys that can be confirmed',
     zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
     notInFile: true,
   }),

@@ -11,7 +11,7 @@ export const ensureCommand = defineCommand({
     zh: 'etcd 启动前检查数据目录，缺失或损坏时恢复',
   },
   description: {
-    en: 'Checks the files that etcd reads at startup: the write-ahead log, the raft snapshot and the database pages. It also compares the revision with the newest backup. A missing, empty or broken data directory is restored; a broken one is first moved to `<data-dir>.broken-<time>`. The command refuses a directory that belongs to another cluster or is in use by a running etcd. Use it in ExecStartPre, in an init container, or by hand.',
+    en: 'Checks the files that etcd reads at startup: the write-ahead log, the raft snapshot and the database pages. It also compares the revision of the database with that of the newest backup. A missing, empty or broken data directory is restored; a broken one is first moved to `<data-dir>.broken-<time>`. The command refuses a directory that belongs to another cluster or is in use by a running etcd. Use it in ExecStartPre, in an init container, or by hand.',
     zh: '按 etcd 的读取方式检查数据目录：WAL、raft 快照、数据库页、与最新备份的 revision。健康则保持不变；缺失或为空则恢复；损坏则移到 <data-dir>.broken-<时间> 后恢复；属于其他集群或正在运行的 etcd 则拒绝。适用于 ExecStartPre、init 容器和手动执行。',
   },
   flags: ensureFlags,

@@ -24,7 +24,7 @@ export const ensureFlags = {
     zh: '即使中间的备份缺失或损坏、较新的备份无法恢复，也恢复到仍可恢复的最新 revision',
   }),
   allMembersLost: boolean({
-    en: 'restore one member of a multi-member cluster; use this only if all members are lost, and restore all of them to the same --revision',
+    en: 'restore one member of a multi-member cluster; use this only if all members are lost. Restore every member to the same --revision',
     zh: '恢复多成员集群中的这一个：所有成员的数据都已丢失，并都恢复到同一 --revision',
   }),
   allowOtherCluster: boolean({

@@ -63,7 +63,7 @@ export function explainFleetPaths(
     cause: error.cause,
     facts: error.facts,
     remedy: {
-      en: `The fleet's configuration refers to ${paths.join(', ')} in the services' containers or on their hosts, not on this machine. Specify a local copy or mount with ${flags.join(', ')}. Or run the command where the services run, for example with \`docker compose run --rm cli\`.`,
+      en: `The fleet's configuration refers to ${paths.join(', ')}. These paths are in the services' containers or on their hosts, not on this machine. Specify a local copy or mount with ${flags.join(', ')}. Or run the command where the services run, for example with \`docker compose run --rm cli\`.`,
       zh: `${paths.join('、')} 是多集群服务的容器或主机中的路径，本机没有。请用 ${flags.join('、')} 指定本机上的副本或挂载点；或在服务所在之处执行该命令，如 \`docker compose run --rm cli\`。`,
     },
   });

@@ -21,7 +21,7 @@ export async function runBackup(
     progress.clear();
     const flags = shellLine(['--bucket', bucket, '--cluster-name', cluster.name]);
     say({
-      en: `Another daemon writes to the repository, and it could not be confirmed that this backup continues the same history. The backup was saved on this host instead: ${flags}`,
+      en: `Another daemon writes to the repository, and it could not be confirmed that this backup has the same etcd history as that daemon's backups. The backup was saved on this host instead: ${flags}`,
       zh: `另一个守护进程正在写入该仓库，且无法证明这份备份延续了其历史，因此它保存在本机：${flags}`,
     });
   };

@@ -128,7 +128,7 @@ async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Pr
       zh: `${clusterName} 的备份属于 ${recorded.endpoints.join()} 上的 etcd，而 ${endpoints.join()} 是另一个集群`,
     },
     remedy: {
-      en: 'Back up this etcd with a different --bucket or --cluster-name. If it replaces the original cluster, back it up with snapshot --once first.',
+      en: 'Back up this etcd with a different --bucket or --cluster-name. If this etcd replaces the original cluster, back it up with snapshot --once first.',
       zh: '请为它指定单独的 --bucket 或 --cluster-name。若它取代了原集群，请先用 snapshot --once 备份一次。',
     },
   });

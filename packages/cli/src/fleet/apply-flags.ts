@@ -31,7 +31,7 @@ export const applyFlags = {
     zh: '只读取并检查配置文件，以及其中引用的本机文件',
   }),
   unattended: boolean({
-    en: 'also report a failure through `status` and the notifications of the fleet at --nats, and refuse a file that contains CHANGE-ME',
+    en: 'if this command fails, also report the failure to the fleet at --nats, for `status` and notifications; a file that contains CHANGE-ME is refused',
     zh: '失败时也在 --nats 所指服务的 `status` 和通知中报告，并拒绝含 CHANGE-ME 的文件',
   }),
   whenEmpty: boolean({

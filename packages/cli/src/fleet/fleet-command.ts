@@ -12,7 +12,7 @@ export const fleetCommand = defineCommand({
   task: 'fleet',
   summary: { en: 'rebuild the configuration of a fleet from its store', zh: '从存储重建多集群部署的配置' },
   description: {
-    en: "Registers clusters that are missing in NATS, using the file cluster.json that is stored with each cluster's backups. It asks for confirmation first. After a configuration change, that file is updated by the next full snapshot, delta or garbage collection. Passwords and keys are never saved in the store, so the password and key files that a configuration refers to must exist on the hosts. Check the endpoints, encryption recipients and file paths before you confirm, because anyone who can write to the store can change them.",
+    en: "Registers clusters that are missing in NATS, using the file cluster.json that is stored with each cluster's backups. It asks for confirmation first. After a configuration change, that file is updated by the next full snapshot, delta or garbage collection. Passwords and keys are never saved in the store, so any password files and key files must already exist on the hosts. Check the endpoints, encryption recipients and file paths before you confirm, because anyone who can write to the store can change these settings.",
     zh: '集群配置保存在备份旁的 cluster.json 中，变更后由第一个全量、增量备份或垃圾回收更新。rebuild 读取这些记录，显示将要登记的内容并询问，然后登记 NATS 中没有的集群；已有的保持不变。密码与密钥从不写入存储：配置所指的文件须已在各主机上。能写入存储的人也能修改这些记录：确认前请核对 endpoints、接收者与文件。',
   },
   argument: {

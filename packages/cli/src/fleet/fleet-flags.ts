@@ -11,7 +11,7 @@ const { clusterName: _, ...storeFlags } = repositoryFlags;
 export const fleetFlags = {
   fromStore: boolean({
     default: true,
-    en: 'read the cluster configurations from the given store, which is the only supported source',
+    en: 'read the cluster configurations from the given store; no other source is supported',
     zh: '读取参数所指存储中的记录；这是唯一的来源',
     notInFile: true,
   }),
@@ -24,7 +24,7 @@ export const fleetFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
     lineOnly: true,
-    en: 'your public keys; a cluster uses the keys that are also in its saved configuration, or all of your keys if none is',
+    en: 'your public keys; each cluster is encrypted to those of your keys that its saved configuration lists. If the configuration lists none of them, all of your keys are used',
     zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
   },
   ...storeFlags,

@@ -40,7 +40,7 @@ export const natsConfigCommand = defineCommand({
     }),
     storeDir: directory({ default: '/data', en: 'data directory of nats-server', zh: 'nats-server 的数据目录' }),
     maxFileStore: bytes({
-      en: 'total disk space that the streams may reserve; each cluster reserves its eventBytesMax',
+      en: 'total disk space that the streams may reserve; each cluster reserves as much as its setting eventBytesMax specifies',
       zh: '所有流合计可预留的空间；每个集群预留其 eventBytesMax',
       defaultText: { en: '75 % of the free disk space', zh: '磁盘可用空间的 75%' },
     }),

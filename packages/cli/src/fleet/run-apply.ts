@@ -50,7 +50,7 @@ const CHECK_OR_PLAN = {
 };
 
 const NOTIFICATIONS_UNUSED = {
-  en: 'Only `up` reads `notifications` from this file. A scheduler that runs as a separate service sends alerts only if ETCD_OPS_SCHEDULER_NOTIFICATIONS is set.',
+  en: 'The `notifications` section of this file is used only by `etcd-ops up`. A scheduler that runs as a separate service sends alerts only if ETCD_OPS_SCHEDULER_NOTIFICATIONS is set.',
   zh: '只有 `up` 会读取该文件中的 `notifications`。独立运行的 scheduler 须设置 ETCD_OPS_SCHEDULER_NOTIFICATIONS 才会发出告警。',
 };
 

@@ -10,7 +10,7 @@ const { defragSchedule, defragWindow, defragThreshold, etcdKeepHistory, etcdKeep
 export const TASK_TOPICS = {
   changes: {
     text: {
-      en: 'These steps apply to the systemd service that `init` sets up. Run them as root on every host, because a standby becomes active when a daemon stops. If you started the daemon by hand, stop it before a change, and start it afterwards. For details, and for fleets, see docs/operations/changes.md.',
+      en: 'These steps apply to the systemd service that `init` sets up. Run them as root on every host, because a standby daemon on another host takes over when the active daemon stops. If you started the daemon by hand, stop it before a change, and start it afterwards. For details, and for fleets, see docs/operations/changes.md.',
       zh: '以下步骤适用于 `init` 配置的服务。请以 root 身份在每台主机上执行，因为备用守护进程会接管已停止的那个。若守护进程是手动启动的，请在修改前停止它，完成后再启动。详细步骤及多集群部署的做法见 docs/zh/operations/changes.md。',
     },
     forms: [
@@ -51,7 +51,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'hosts',
-        en: 'To add a host, run the command that `init` printed on the first host. After you remove a host, run `etcd-ops snapshot --retire-standby HOST` on one of the remaining hosts.',
+        en: 'To add a host, run the command that `init` printed when you set up the first host. After you remove a host, run `etcd-ops snapshot --retire-standby HOST` on one of the remaining hosts.',
         zh: '增减主机：在新主机上运行第一台主机输出的 `init` 命令。某台主机撤除后，在另一台上运行 `etcd-ops snapshot --retire-standby HOST`。',
       },
       {
@@ -61,7 +61,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'move',
-        en: 'Stop the daemon, and run `etcd-ops init --bucket s3://new --overwrite`. If you have an off-site copy, repeat --offsite-bucket. `init` prints the command that copies the existing backups to the new store.',
+        en: 'Stop the daemon, and run `etcd-ops init --bucket s3://new --overwrite`. If you have an off-site copy, pass --offsite-bucket again. `init` prints the command that copies the existing backups to the new store.',
         zh: '迁移：停止守护进程，运行 `etcd-ops init --bucket s3://new --overwrite`；若有异地副本，请再次给出 --offsite-bucket。它会给出复制较早备份的命令。',
       },
       {
@@ -94,7 +94,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'credentials',
-        en: "To replace the store's access key, run `etcd-ops init --store-credentials-file FILE --overwrite`. If the old key came from environment variables, set the new values instead, and run `etcd-ops init --overwrite` (with sudo, add --preserve-env). Revoke the old key last.",
+        en: "To replace the store's access key, run `etcd-ops init --store-credentials-file FILE --overwrite`. If the old key came from environment variables, set the new values instead, and run `etcd-ops init --overwrite` (with sudo, add --preserve-env). Revoke the old key only after these steps.",
         zh: '存储的访问密钥：运行 `etcd-ops init --store-credentials-file FILE --overwrite`。若旧密钥来自环境变量，也可设置新的变量后运行 `etcd-ops init --overwrite`；sudo 需要加上 --preserve-env。最后再吊销旧密钥。',
       },
       {
@@ -181,7 +181,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'alert rules',
-        en: 'The package includes Prometheus alert rules in deploy/prometheus/alerts.yml, next to its docs directory. Grafana dashboards are in deploy/grafana.',
+        en: 'The package includes Prometheus alert rules in deploy/prometheus/alerts.yml, next to the package\'s docs directory. Grafana dashboards are in deploy/grafana.',
         zh: '告警规则在软件包中与 docs 并列的 deploy/prometheus/alerts.yml 中，Grafana 仪表盘在 deploy/grafana 中。',
       },
       {
@@ -264,7 +264,7 @@ export const TASK_TOPICS = {
       { command: '1', en: 'Delete or overwrite the value in etcd.', zh: '在 etcd 中删除或覆盖该值。' },
       {
         command: '2',
-        en: 'Remove each pin whose backup contains the value, with `etcd-ops unpin NAME`. `etcd-ops list` shows the pins, including those that a rollback created.',
+        en: 'A pin protects a backup from deletion. If a pinned backup contains the value, run `etcd-ops unpin NAME`. `etcd-ops list` shows the pins, including those that a rollback created.',
         zh: '用 `etcd-ops unpin NAME` 解除含有该值的每个固定点。`etcd-ops list` 会列出它们，包括回滚时创建的。',
       },
       { command: '3', en: 'Run `etcd-ops backup`.', zh: '运行 `etcd-ops backup`。' },

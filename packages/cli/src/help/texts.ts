@@ -28,7 +28,7 @@ export const TEXTS = {
   exitCodes: { en: 'Exit codes', zh: '退出码' },
   settings: { en: 'Settings', zh: '设置' },
   precedence: {
-    en: 'Most flags can also be set with an environment variable (ETCD_OPS_DATA_DIR for --data-dir), or in the configuration file that --config or ETCD_OPS_CONFIG names (data-dir: ...). A flag overrides the environment variable, which overrides the file, which overrides the default. Boolean flags can be written as --flag, --flag=false, --flag false or --no-flag.',
+    en: 'Most flags can also be set with an environment variable (ETCD_OPS_DATA_DIR for --data-dir), or in the configuration file that --config or ETCD_OPS_CONFIG names (data-dir: ...). The order of precedence is: flag, environment variable, file, default. Boolean flags can be written as --flag, --flag=false, --flag false or --no-flag.',
     zh: '大多数参数也可以通过环境变量（--data-dir 对应 ETCD_OPS_DATA_DIR），或 --config、ETCD_OPS_CONFIG 指定的配置文件（data-dir: ...）设置。优先级：命令行参数 > 环境变量 > 配置文件 > 默认值。开关参数可写 --flag、--flag=false、--flag false 或 --no-flag。',
   },
   pages: {

@@ -31,7 +31,7 @@ const REMEDIES = {
     zh: '本机未找到 API server 的清单或 unit。请自行保存副本，或在它的主机上带 --endpoints 运行 `sudo etcd-ops init --role host --control-plane-files`。',
   },
   noKey: {
-    en: 'These files must be encrypted with a recovery key that no daemon has. Run init again with --control-plane-files, and pass the public key of the recovery key in --files-recipients.',
+    en: 'The control-plane files of Kubernetes must be encrypted with a recovery key that no daemon has. Run init again with --control-plane-files, and pass the public key of the recovery key in --files-recipients.',
     zh: '它们需要一把任何守护进程都不持有的恢复密钥。请带上 --control-plane-files，并用 --files-recipients 给出其公钥，再次运行 init。',
   },
 };

@@ -34,7 +34,7 @@ const WHICH_KEY = {
 };
 
 const KEY_IS_KEPT = {
-  en: 'The bucket contains no encryption key of a daemon that can decrypt the backups, so the key that you provided is saved on this machine.',
+  en: 'The bucket has no usable copy of the daemon\'s encryption key, so the key that you provided is saved on this machine.',
   zh: 'bucket 中没有能解密备份的守护进程密钥，因此本机会保存你给出的密钥。',
 };
 
@@ -183,7 +183,7 @@ export async function warnIfLockedOut(
   const own = await identitiesOf(await draft.options());
   if (own === undefined || (await findDecryptionError(store, cluster, own)) === undefined) return false;
   warnings.push({
-    en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. Run init with --overwrite and the recovery key in --identity-file, first on the first host and then on the others.",
+    en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. Run init with --overwrite and the recovery key in --identity-file, starting with the host that you set up first, and then on the other hosts.",
     zh: '另一台主机没有为本机的密钥加密，因此本机无法进行恢复测试。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
   });
   return true;

@@ -95,7 +95,7 @@ function namesWorkflow(draft: SettingsDraft): boolean {
 
 function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsError {
   const withKey = {
-    en: "Pass the recovery key with --identity-file. It is used to decrypt the shared webhook URL and the daemon's encryption key, and is not saved. If you pass --notify-url instead, this host sends alerts but cannot run test restores.",
+    en: "Pass the recovery key with --identity-file. init uses the recovery key to decrypt the shared webhook URL and the daemon's encryption key. The recovery key is not saved. If you pass --notify-url instead, this host sends alerts but cannot run test restores.",
     zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能进行恢复测试。',
   };
   const withUrl = {
@@ -104,7 +104,7 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
   };
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'The other hosts send notifications, but this host has no receiver, so you would get no alerts if they fail',
+      en: 'The other hosts send notifications, but this host has no receiver, so you would get no alerts if those hosts fail',
       zh: '其他主机会发送通知，而它们丢失后本机将无法通知任何人',
     },
     remedy: isEncrypted && !draft.has('identityFile', 'identityCommand') ? withKey : withUrl,

@@ -69,7 +69,7 @@ function lacksRecipients(missing: readonly string[]): EtcdOpsError {
       zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会`,
     },
     remedy: {
-      en: "To use the active host's recipients, add --overwrite, and pass its recovery key with --identity-file. To keep this host's recipients, add them to the active host's configuration file, and restart its daemon.",
+      en: "To use the active host's recipients, add --overwrite, and pass that host's recovery key with --identity-file. To keep this host's recipients, add them to the active host's configuration file, and restart its daemon.",
       zh: '若要采用那台主机的接收者，请加上 --overwrite，并用 --identity-file 给出它的恢复密钥。若要保留本机的接收者，请把它们写入那台主机的文件并重启其守护进程。',
     },
   });

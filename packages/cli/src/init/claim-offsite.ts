@@ -107,7 +107,7 @@ function requireAbandoned(
     Date.now() >= freeMs
       ? { en: '', zh: '' }
       : {
-          en: ` You can replace ${host} from ${free} on, or after you delete ${key} in the copy.`,
+          en: ` To replace ${host}, wait until ${free}, or first delete ${key} from the off-site copy.`,
           zh: `这须等到 ${free} 之后，或先删除副本中的 ${key}。`,
         };
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
@@ -116,7 +116,7 @@ function requireAbandoned(
       zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
     },
     remedy: {
-      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket to the location of the new copy or to none.${wait.en}`,
+      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to `none`.${wait.en}`,
       zh: `若只需恢复，请加上 --role workstation；演练请使用单独的 --bucket，并加上 --offsite-bucket none。若本机要取代 ${host}，请加上 --overwrite，并用 --offsite-bucket 给出副本的位置或 none。${wait.zh}`,
     },
   });
@@ -125,7 +125,7 @@ function requireAbandoned(
 function mayBeRehearsal(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `This store may be only a duplicate of the production store that is copied to ${bucket}`,
+      en: `${bucket} is the off-site copy of a production store, but this store may be only a duplicate of that production store`,
       zh: `本存储可能只是复制到 ${bucket} 的那个存储的一份拷贝`,
     },
     remedy: {

@@ -55,7 +55,7 @@ export function leaveFormerCluster(
   );
   draft.hasNewKeyFile = true;
   warnings.push({
-    en: `The private key of ${former} stays in ${aside}. Delete that file if this host must not read those backups.`,
+    en: `The private key of ${former} stays in ${aside}. Delete that file if this host must not read the backups of ${former}.`,
     zh: `${former} 的私钥保留在 ${aside}。若本机不应读取那些备份，请删除该文件。`,
   });
 }

@@ -36,7 +36,7 @@ export async function recordDisks(
   return [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
     .filter(({ device }) => !mounts.some((one) => one.device === device && mayReach(one.point, service)))
     .map(({ point }) => ({
-      en: `The service cannot measure the free space on etcd's disk at ${point}, because it has no permission to enter a parent directory. If the database is on that disk, scheduled defragmentation skips this member. ${HOW_TO_MEASURE.en}`,
+      en: `The service cannot measure the free space on etcd's disk at ${point}, because it has no permission to enter a parent directory. If etcd's database is on that disk, scheduled defragmentation skips this member. ${HOW_TO_MEASURE.en}`,
       zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录。若数据库位于该磁盘，定时碎片整理会跳过该成员。${HOW_TO_MEASURE.zh}`,
     }));
 }

@@ -192,7 +192,7 @@ function needs(flags: string): LocalizedText {
 
 export function needsOwnCall(changes: readonly string[]): LocalizedText {
   return {
-    en: `this command also changes ${changes.join(', ')}; to use them, run init again with --overwrite and no other change`,
+    en: `this command also changes ${changes.join(', ')}; to use the new values, run init again with --overwrite and no other change`,
     zh: `本次调用还更改了 ${changes.join('、')}；如需改用它们，请带上 --overwrite 再次运行 init，且不做其他更改`,
   };
 }

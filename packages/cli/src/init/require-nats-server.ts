@@ -35,7 +35,7 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
     message,
     facts: { program: 'nats-server' },
     remedy: {
-      en: 'Put nats-server 2.9 or newer into /usr/local/bin, or install the Debian package, the RPM or the archive of etcd-ops, which include it. Nothing was changed.',
+      en: 'Put nats-server 2.9 or newer into /usr/local/bin, or install etcd-ops from its Debian package, RPM or archive. All three include nats-server. Nothing was changed.',
       zh: '请把 nats-server 2.9 或更新版本放到 /usr/local/bin，或安装自带它的 etcd-ops Debian 软件包、RPM 或压缩包。未改动任何内容。',
     },
   });

@@ -54,7 +54,10 @@ import { SettingsDraft } from './settings-draft.ts';
 import { readSettings } from './settings-file.ts';
 import { warnOfSmallDisk } from './choose-state-dir.ts';
 
-/** Runs `etcd-ops init`. If a command fails on the new settings, its exit code is returned. */
+/**
+ * Runs `etcd-ops init`, which runs other etcd-ops commands with the new settings. If one of them fails, `init` returns that command's exit
+ * code.
+ */
 export async function runInit(given: InitOptions, commands: readonly Command[]): Promise<number | void> {
   try {
     return await planAndApply(given, commands);

@@ -47,7 +47,7 @@ const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] =
  * have a different meaning for other commands.
  */
 const DAEMON_COMMENT = {
-  en: 'Settings of the daemon. With the setting standby, this daemon waits while the daemon on another host is active.',
+  en: 'Settings of the daemon. If `standby` is set, this daemon waits while the daemon on another host is active.',
   zh: '守护进程。设置了 standby 时，它会在另一台主机工作期间待命。',
 };
 

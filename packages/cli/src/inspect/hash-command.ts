@@ -7,7 +7,7 @@ export const hashCommand = defineCommand({
   task: 'look',
   summary: { en: 'compute the HashKV of a file, as etcd does', zh: '按 etcd 的算法计算文件的 HashKV' },
   description: {
-    en: 'Computes the same hash as `etcdctl endpoint hashkv --rev`, from a full snapshot, a copied db file or the data directory of a stopped etcd. Two hashes are comparable only if they have the same revision and the same compact revision. Use --compact-revision to set the compact revision.',
+    en: 'Computes the same hash as `etcdctl endpoint hashkv --rev`, but from a full snapshot, a copied db file or the data directory of a stopped etcd. Two hashes are comparable only if they have the same revision and the same compact revision. Use --compact-revision to set the compact revision.',
     zh: '从全量备份、拷贝的 db 或已停止的数据目录计算 `etcdctl endpoint hashkv --rev` 的结果。revision 与压缩 revision 都相同时才可比较；--compact-revision 按在该处压缩过的存储计算。只读。',
   },
   argument: {

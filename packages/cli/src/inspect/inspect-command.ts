@@ -10,7 +10,7 @@ export const inspectCommand = defineCommand({
     zh: '检查一个文件或数据目录：内容是什么，是否完好',
   },
   description: {
-    en: 'Describes a file or directory, and checks all of its content for damage. Supported are full snapshots (including compressed ones, files from `etcdctl snapshot save` and copied db files), deltas, manifests, write-ahead logs, raft snapshots and data directories. It warns about data of the old v2 API, which v3 backups do not include. Exits with code 4 if it finds damage.',
+    en: 'Describes a file or directory, and checks all of its content for damage. It supports full snapshots (including compressed ones, files from `etcdctl snapshot save` and copied db files), deltas, manifests, write-ahead logs, raft snapshots and data directories. It warns about data of the old v2 API, which v3 backups do not include. Exits with code 4 if it finds damage.',
     zh: '识别全量备份（包括压缩的、etcdctl snapshot save 的文件、拷贝的 db）、增量备份、清单、WAL、raft 快照或数据目录，说明其内容并完整校验。若含有 v3 备份不会包含的 v2 API 数据也会指出。不完好时退出码为 4。只读。',
   },
   argument: { name: 'file', required: true, completes: 'file', en: 'a file or a directory', zh: '文件或目录' },

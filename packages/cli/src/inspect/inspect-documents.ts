@@ -68,7 +68,7 @@ const full = z.object({
   trailingHash: z.string().describe('right: the SHA-256 appended by snapshot save matches; absent: a copied db'),
   manifest: z
     .string()
-    .describe('fits, or absent if there is no manifest next to the file; all fields except trailingHash come from it'),
+    .describe('`fits`, or `absent` if there is no manifest next to the file; all fields except trailingHash come from the manifest'),
   cluster: z.string(),
   timeline: z.int(),
   clusterId: z.string(),
@@ -95,7 +95,7 @@ const delta = z.object({
 
 const leaseObject = z.object({
   timeline: z.int(),
-  revision: z.int().describe('the last captured revision at the time when its lease records were read'),
+  revision: z.int().describe('the newest revision that had been captured when the lease records in this file were read'),
   observed: z.string(),
   clusterId: z.string(),
   leases: z.int(),
@@ -148,7 +148,7 @@ const dataDirectory = z.object({
   entriesAhead: z.int().describe('WAL entries that are not yet in the database'),
   startRevision: z
     .int()
-    .describe('the revision after etcd has applied those entries; absent if it cannot be computed')
+    .describe('the revision after etcd has applied the pending WAL entries; absent if it cannot be computed')
     .optional(),
   wal,
   raftSnapshot,

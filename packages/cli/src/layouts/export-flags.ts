@@ -47,7 +47,7 @@ export const exportFlags = {
     section: 'point',
     value: 'number',
     defaultText: { en: 'the newest', zh: '最新' },
-    en: 'timeline to write; the other tools support only one timeline',
+    en: 'timeline (unbroken history of revisions) to export; the Go etcd-ops and gardener support only one timeline',
     zh: '导出哪个时间线：其他工具只支持单一历史',
   }),
   codec: choice(['none', 'gzip', 'zlib'], {

@@ -8,7 +8,7 @@ export const importCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'import the backups of another tool', zh: '导入其他工具的备份' },
   description: {
-    en: 'Copies backups made by the Go etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository. Leases are preserved, and each separate history gets its own timeline. The import verifies SHA-256 checksums and every database page, and checks that no revision is missing. Damaged snapshots are listed and skipped (exit code 4). The source is never changed, nothing is overwritten, and an interrupted import can be resumed. The repository must be empty or contain only imported backups, so start the daemon after the import. Exits with code 3 if everything is already imported.',
+    en: 'Copies backups made by the Go etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository. Leases are preserved, and each separate history of revisions is stored as its own timeline. The import verifies SHA-256 checksums and every database page, and checks that no revision is missing. Damaged snapshots are listed and skipped (exit code 4). The source is never changed, nothing is overwritten, and an interrupted import can be resumed. The repository must be empty or contain only imported backups, so start the daemon after the import. Exits with code 3 if everything is already imported.',
     zh: '将 Go 版 etcd-ops、gardener etcd-backup-restore、`etcdctl snapshot save` 或 k3s 的备份复制为本工具的仓库：全量备份带清单，增量备份为包含租约的完整行，每段历史为一个时间线。过程中全部校验：SHA-256、每一页、revision 连续性。损坏的备份会列出并跳过（退出码 4）。只读取来源，不覆盖任何内容，中断后可继续。只能导入空仓库或由导入生成的仓库：请在开始备份之前导入。全部已存在时退出码为 3。',
   },
   flags: importFlags,

@@ -37,7 +37,7 @@ export const importFlags = {
   clusterId: text({
     value: 'id',
     defaultText: { en: 'unknown', zh: '未知' },
-    en: 'ID of the etcd cluster, in hex or as `etcdctl endpoint status -w fields` prints it. With the ID, the daemon continues the imported timeline if etcd still has the last imported revision; otherwise it starts a new timeline',
+    en: 'ID of the etcd cluster, in hex or as `etcdctl endpoint status -w fields` prints it. If you give the ID and etcd still has the newest imported revision, the daemon continues the imported backups. Otherwise the daemon starts a new timeline (a separate backup history)',
     zh: 'etcd 集群 ID，十六进制或 `etcdctl endpoint status -w fields` 的输出：提供后，若集群仍有导入的最后一个 revision，备份将接续该时间线；否则开始新的时间线',
   }),
   dryRun: boolean({ en: 'show what would be imported', zh: '只显示将要导入的内容' }),

@@ -34,7 +34,7 @@ export const importPlanSchema = z.object({
       key: z.string(),
       kind: z.string(),
       timeline: z.int(),
-      action: z.string().describe('import, or there if the snapshot was imported earlier'),
+      action: z.string().describe('`import`, or `there` if the snapshot was imported earlier'),
     }),
   ),
 });

@@ -6,7 +6,7 @@ const proof = z.object({
   proof: z.string(),
   verdict: z
     .string()
-    .describe('ok, failed, or open: no error was found, but there was no data from etcd to compare with'),
+    .describe('`ok`, `failed` or `open`; `open` means that no error was found, but there was no data from etcd to compare with'),
   timeline: z.int(),
   full: z.string(),
   from: z.int(),
@@ -48,7 +48,7 @@ export const listSchema = z.object({
       timeline: z.int(),
       cause: z
         .string()
-        .describe('first, or fork: the history of the cluster diverged from the captured changes')
+        .describe('`first` or `fork`; `fork` means that the history of the cluster diverged from the captured changes')
         .optional(),
       startedAtRevision: z.int().optional(),
       fulls: z.array(
@@ -61,14 +61,14 @@ export const listSchema = z.object({
           seenAt: z.string().describe('when the cluster was last seen in this state').optional(),
           cause: z
             .string()
-            .describe('compact and import: not taken from the cluster, so never used to verify other backups'),
+            .describe('snapshots from `compact` and `import` were not taken from the cluster, so they are never used to verify other backups'),
           etcdVersion: z.string(),
           codec: z.string(),
           stale: z
             .boolean()
             .describe('true: from a member without quorum; acknowledged writes may be missing')
             .optional(),
-          superseded: z.boolean().describe('true: a later full snapshot contains all of its data').optional(),
+          superseded: z.boolean().describe('true: a later full snapshot contains all the data of this snapshot').optional(),
           hostFiles: z.array(z.object({ host: z.string(), key: z.string(), bytes: z.int() })).optional(),
         }),
       ),

@@ -46,7 +46,7 @@ export const membersFlags = {
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: "compare the members' data by HashKV, which blocks their writes while it runs; auto skips the comparison for databases above 100 MB and with --watch, but always compares for add and promote",
+    en: "compare the members' data by HashKV; writes are blocked during the comparison. `auto` skips the comparison for databases above 100 MB and with --watch, but always compares for add and promote",
     zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch，但 add 和 promote 总会比较',
   }),
   ...changeFlags,
@@ -56,7 +56,7 @@ export const membersFlags = {
   ...recipientFlags,
   clusterName: clusterName({
     section: 'daemon',
-    en: 'with --nats or --state-dir: show only this cluster; otherwise, the repository that receives the backup taken before a member change (default: etcd.bak)',
+    en: 'with --nats or --state-dir: show only this cluster; without those flags: the repository to back up to before a member is changed (default: etcd.bak)',
     zh: '配合 --nats 或 --state-dir：只查看该集群；否则为变更前备份所用的仓库，默认 etcd.bak',
   }),
   label: texts({

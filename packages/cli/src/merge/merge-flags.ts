@@ -8,12 +8,12 @@ import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 export const mergeFlags = {
   windows: list({
     default: ['5m', '1h', '1d'],
-    en: 'time windows to merge; each a multiple of the previous one',
+    en: 'time windows to merge; each window must be a multiple of the previous window',
     zh: '合并的时间窗口；每个是前一个的整数倍',
   }),
   settle: duration({
     default: '10m',
-    en: 'merge a window only this long after it has ended',
+    en: 'how long to wait after a time window ends before merging its deltas',
     zh: '窗口结束后等待多久再合并',
   }),
   maxBytes: bytes({

@@ -15,7 +15,7 @@ export const mirrorCommand = defineCommand({
     zh: '把本集群复制到另一个 etcd：实时同步，或延迟一段时间',
   },
   description: {
-    en: 'Copies the keys of a cluster that etcd-ops backs up into another etcd (the target), and then replicates every change, including deletions. It needs no access to the source cluster, because it reads the backups and the changes that the running daemon captures. The replication position is stored in the target together with the changes, so an interrupted mirror resumes exactly where it stopped. With --from-repository, it reads only the backups, brings the target to one state, and exits.',
+    en: 'Copies the keys of a cluster that etcd-ops backs up into another etcd (the target), and then replicates every change, including deletions. It reads the backups, and receives new changes from the running daemon, so it needs no access to the source cluster. The replication position is stored in the target together with the changes, so an interrupted mirror resumes exactly where it stopped. With --from-repository, it reads only the backups, updates the target once, and exits.',
     zh: '将 etcd-ops 所备份集群的 key 复制到另一个 etcd，并持续同步之后的每次变更，包括删除。无需访问源集群：只读取备份与守护进程的事件流。同步位置与变更一起保存在目标中，中断后从原处继续。--from-repository 只需要备份：使目标达到某个状态后即退出。',
   },
   argument: {

@@ -27,7 +27,7 @@ export const mirrorCommandFlags = {
     value: 'prefix',
     form: 'verbatim',
     lineOnly: true,
-    en: 'skip: skip all deletions under this prefix that have been made so far',
+    en: 'skip: skip all deletions made so far under this prefix',
     zh: 'skip：跳过此前缀下截至目前的删除',
   }),
   repair: boolean({

@@ -47,8 +47,8 @@ const EN = {
       "check the source cluster, the daemon that backs it up, and the mirror's log",
     ],
     'older-version': [
-      'the position was written by an older etcd-ops version, which does not report whether the mirror is running',
-      'check whether the mirror process is running, or upgrade it',
+      'the mirror\'s position was written by an older etcd-ops version, which does not report whether the mirror is running',
+      'check whether the mirror process is running, or upgrade its etcd-ops',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,
   differences: { missing: 'missing', extra: 'extra', value: 'value', lease: 'lease' },

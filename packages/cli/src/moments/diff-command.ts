@@ -11,7 +11,7 @@ export const diffCommand = defineCommand({
   task: 'look',
   summary: { en: 'show which keys changed between two points in time', zh: '比较两个时间点，列出变化的 key' },
   description: {
-    en: 'Lists the keys that were created, changed and deleted between two points in time. Each point can be a time, a revision, a revision of a timeline (`184467@2`), `latest`, or `live` for the running cluster. Within one timeline, only the deltas between the two points are read. --values also restores a point in time into the cache.',
+    en: 'Lists the keys that were created, changed and deleted between two points in time. Each point can be a time, a revision, a revision of a timeline (`184467@2`), `latest`, or `live` for the running cluster. A timeline is one unbroken history of revisions. If both points are in the same timeline, only the deltas between them are read. --values also restores a point in time into the cache.',
     zh: '列出从一个时间点到另一个时间点之间新建、修改和删除的 key。时间点可以是时间、revision、某时间线的 revision（`184467@2`）、`latest`，或表示当前集群的 `live`。同一时间线的两个 revision 之间只读取其间的增量备份；--values 会把时间点恢复到缓存。',
   },
   argument: {

@@ -16,12 +16,12 @@ export const diffFlags = {
   timeline: count({
     section: 'point',
     value: 'number',
-    en: 'timeline of both points in time, unless they specify their own',
+    en: 'timeline (unbroken history of revisions) for each point in time that does not name one',
     zh: '两个时间点所属的时间线（时间点中已注明的除外）',
   }),
   allowOlder: boolean({
     section: 'point',
-    en: 'accept an older state for latest if the newest cannot be restored',
+    en: 'if the newest state cannot be restored, let `latest` mean an earlier state',
     zh: '已备份到更晚但无法恢复时，latest 取仍可恢复的最新时间点',
   }),
   ...fileSourceFlags,

@@ -8,7 +8,7 @@ export const historyCommand = defineCommand({
   task: 'look',
   summary: { en: 'show every revision that changed a key', zh: '列出修改过某个 key 的所有 revision' },
   description: {
-    en: 'Lists the writes and deletions of a key or prefix, oldest first, as far back as the backups go. Each line shows the time, size and lease, and --diff adds the change of the value. `<` before a time means that the change was made before that time. The command reads deltas, and reads full snapshots only for changes that are in no delta.',
+    en: 'Lists the writes and deletions of a key or prefix, oldest first, as far back as the backups go. Each line shows the time, size and lease, and --diff adds the change of the value. A time marked with `<` is an upper limit: the change was made earlier. The command reads the deltas (incremental backups). It reads full snapshots only for changes that no delta contains.',
     zh: '按时间先后列出某个 key（或某前缀下所有 key）的每次写入与删除，直到备份所及的最早时间点：发生时间、value 大小、租约，加 --diff 可查看内容变化。`<` 之后的时间表示该 revision 在此之前已存在。只读取增量备份，增量中没有的部分才读取全量；不执行恢复。',
   },
   argument: {

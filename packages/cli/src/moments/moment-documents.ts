@@ -63,7 +63,7 @@ export const historySchema = z.object({
       time: z.string().optional(),
       before: z
         .string()
-        .describe('replaces time if the change is only in a full snapshot: the change was made before this time')
+        .describe('the change was made before this time; set instead of `time` if the change is recorded only in a full snapshot')
         .optional(),
       key: z.string(),
       change: z.string(),

@@ -2,13 +2,14 @@ import { formatCount, localize, terminalLanguage, type LocalizedText } from '@et
 import { writeStderr } from '../output/say.ts';
 
 /**
- * Explains the changes that `diff` marked with a timeline. A timeline is one unbroken history of revisions, and restoring the cluster to an
- * earlier state starts a new one. The marked changes exist only in an earlier timeline.
+ * Prints a note about changes in the output of `diff` that are not in the latest state. A timeline is one unbroken history of revisions,
+ * and restoring the cluster to an earlier state starts a new one. If a change exists only in an earlier timeline, `diff` prints the number
+ * of that timeline next to the change.
  */
 export function noteDroppedChanges(count: number, timeline: number): void {
   const number = formatCount(count);
   note({
-    en: `The cluster was restored or replaced during this period, so ${number} of these changes are not in the latest state. They are marked with their timeline. To compare within that timeline only, add --timeline ${timeline}.`,
+    en: `The cluster was restored or replaced during this period, so ${number} of these changes are not in the latest state. Those changes are marked with the number of their timeline (the history before the restore or replacement). To compare within that timeline only, add --timeline ${timeline}.`,
     zh: `其间集群被恢复或替换过，因此 latest 不含其中 ${number} 项变更；这些变更已标出所属的时间线。加上 --timeline ${timeline} 可只在该时间线内比较。`,
   });
 }

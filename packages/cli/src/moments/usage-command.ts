@@ -10,7 +10,7 @@ export const usageCommand = defineCommand({
   task: 'look',
   summary: { en: 'show which key prefixes use the most space in etcd', zh: '按前缀统计 etcd 的空间占用' },
   description: {
-    en: 'Adds up bytes, keys and revisions by prefix, and lists the most frequently written keys. It reads the backups, a snapshot file or the data directory of a stopped etcd. The report separates live data from the space that a compaction and a defragmentation would free. --since also shows the growth.',
+    en: 'Adds up bytes, keys and revisions by prefix, and lists the most frequently written keys. It reads the backups, a snapshot file or the data directory of a stopped etcd. The report shows how much space current data uses, and how much a compaction and a defragmentation would free. --since also shows the growth.',
     zh: '按前缀统计字节数、key 数与 revision 数，并列出写入最频繁的 key；数据来自备份、快照文件或已停止的数据目录。区分存活数据、压缩可清除的部分与碎片整理可释放的部分。加 --since 可查看增长。',
   },
   argument: {

@@ -37,7 +37,7 @@ export const alarmFlags = {
     ...fieldShowingDefault('deletionAlarm.pinMs'),
     off: { value: 0, field: 'deletionAlarm.pinsMax', to: 0 },
     section: 'alarm',
-    en: 'how long to pin the state before a deletion that triggered an alert; 0 creates no pin',
+    en: 'after a deletion alert, how long to keep (pin) the backup from just before the deletion; 0 creates no pin',
     zh: '删除前的状态被固定的时长；0 表示不固定',
   }),
 };
@@ -109,7 +109,7 @@ export const notifyFlags = {
   notifyAttempts: count({
     section: 'notify',
     defaultText: shown('5'),
-    en: 'delivery attempts before an event is dropped; a problem is retried until it is delivered',
+    en: 'delivery attempts before an event is dropped; a notification about a problem is retried until it is delivered',
     zh: '放弃一个事件前的尝试次数；问题会一直重发，直到被接受',
   }),
   heartbeatUrl: text({

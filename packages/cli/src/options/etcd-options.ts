@@ -57,7 +57,7 @@ export const etcdAccessFlags = {
     aliases: ['user'],
     secret: 'behind-colon',
     form: 'user',
-    en: 'etcd user, or user:password; a missing password is prompted for; full snapshots need the root role',
+    en: 'etcd user, or user:password; you are prompted if the password is missing; full snapshots need the root role',
     zh: 'etcd 用户名，或 用户名:密码；未给密码时在终端上询问；全量备份需要 root 角色',
   }),
   etcdPasswordFile: file({

@@ -26,7 +26,7 @@ const quotaBackendBytes: Flag<number | undefined> = {
     section: 'change',
     aliases: ['embedded-etcd-quota-bytes'],
     defaultText: { en: "the cluster's quota, else 2 GiB", zh: '集群的配额，未知时为 2 GiB' },
-    en: 'quota with which the restored etcd will start; older history is omitted to stay below the quota',
+    en: 'database quota that the restored etcd will have; older history is omitted to stay below the quota',
     zh: '恢复出的 etcd 启动时的配额；为不超出配额，会略去较早的历史',
   }),
   parse: parseQuota,

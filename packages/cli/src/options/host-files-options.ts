@@ -21,7 +21,7 @@ export const withFilesFlags = {
   }),
   controlPlaneFiles: boolean({
     section: 'files',
-    en: "back up the files that this host's Kubernetes manifests and systemd units refer to, whenever they change",
+    en: "back up the files named in this host's Kubernetes manifests and systemd units, each time those files change",
     zh: '备份本机 Kubernetes 的清单与 unit 所引用的文件，每次变更后都会备份',
   }),
   sealedFiles: file({

@@ -26,7 +26,7 @@ export const readMomentFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix', 'before-delete-namespace'],
-    en: 'the last revision before this key was last deleted; without a value, uses the selected keys',
+    en: 'the revision just before this key\'s most recent deletion; without a value, uses the selected keys',
     zh: '该 key 最近一次被删除之前的最后一个 revision；不带值时指所读取的 key',
   }),
 };

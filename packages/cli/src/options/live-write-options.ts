@@ -28,7 +28,7 @@ export const liveWriteFlags = {
   }),
   accept: list({
     value: 'risks',
-    en: 'restore despite a risk: encryption-key=<key name> or api-version (if the API server cannot read a value, listing its kind fails), or address (another service now uses the service IP or node port)',
+    en: 'restore despite the named risk. With encryption-key=<key name> or api-version, the API server may be unable to read an object, and then cannot list objects of that kind. With `address`, another Service now uses the same IP or node port',
     zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
   }),
   allowOtherCluster: boolean({
@@ -49,7 +49,7 @@ export const liveWriteFlags = {
   registryPrefix: list({
     section: 'kubernetes',
     value: 'prefixes',
-    en: '--etcd-prefix of the API server; by default it is detected from the data, and if there are several, you are asked to choose (scripts use /registry)',
+    en: '--etcd-prefix of the API server; by default it is detected from the data. If several prefixes are found, you are asked to choose; without a terminal, /registry is used',
     zh: 'API server 的 --etcd-prefix；默认取数据中的前缀，有多个时由你选择，在脚本中则为 /registry',
   }),
   ...encryptionAtRestFlags,
@@ -58,7 +58,7 @@ export const liveWriteFlags = {
   ...remoteReadFlags,
   nats: {
     ...remoteReadFlags.nats,
-    en: "let the fleet's restorer services plan and write, through this NATS, such as nats://host:4222; needs operator permissions (operator-ops), and etcd credentials on those services",
+    en: "URL of the fleet's NATS server, such as nats://host:4222; the fleet's restorer services then plan and write the changes. You need operator permissions (operator-ops), and those services need etcd credentials",
     zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
   },
   ...cacheFlags,

@@ -86,7 +86,7 @@ export const mirrorFlags = {
     zh: '使已有数据的范围与源一致；源中没有的 key 会被删除',
   }),
   otherCluster: boolean({
-    en: "confirm that the target is a separate cluster that was restored from the source's backup, and so shares its history",
+    en: "confirm that the target is a separate cluster that was restored from the source's backup, and therefore has the same history as the source",
     zh: '目标虽有源集群的历史，但为另一个由备份恢复而来的集群',
     notInFile: true,
   }),
@@ -102,7 +102,7 @@ export const mirrorFlags = {
   }),
   comparePeriod: duration({
     default: '24h',
-    en: 'interval between comparisons of all keys, which slowly read the target and the backups or the source; 0s turns them off',
+    en: 'how often to compare all keys in the target with the backups or the source; the comparison reads at a low rate, and 0s turns it off',
     zh: '比较全部 key 的间隔；比较时读取备份（或缓慢读取源），并缓慢读取目标；0s 表示不比较',
   }),
   leases: choice(['keep', 'none'], {

@@ -49,7 +49,7 @@ export const momentFlags = {
     value: 'key',
     conflicts: others('before-delete'),
     widened: { by: 'prefix', to: 'before-delete-prefix' },
-    en: 'the last revision before this key was last deleted; with --prefix, like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them',
+    en: 'the revision just before this key\'s most recent deletion; with --prefix, this flag works like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them',
     zh: '恢复到该 key 最近一次被删除之前的最后一个 revision；另加不带值的 --prefix 时等同 --before-delete-prefix；非文本的 key 按 `etcdctl get --hex` 的输出填写',
   }),
   beforeDeletePrefix: text({
@@ -57,14 +57,14 @@ export const momentFlags = {
     form: 'verbatim',
     value: 'prefix',
     conflicts: others('before-delete-prefix'),
-    en: 'the last revision before the latest deletion of keys with this prefix',
+    en: 'the revision just before the latest deletion of keys with this prefix',
     zh: '恢复到该前缀下最近一次删除之前的最后一个 revision',
   }),
   beforeDeleteNamespace: text({
     section: 'point',
     value: 'name',
     conflicts: others('before-delete-namespace'),
-    en: 'the last revision before the latest deletion of this Kubernetes namespace, or of objects in it',
+    en: 'the revision just before the latest deletion of this Kubernetes namespace, or of objects in it',
     zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
@@ -100,7 +100,7 @@ export const changeFlags = {
   safeBump: boolean({
     section: 'change',
     conflicts: ['bump-revision'],
-    en: 'bump the revision above any that a watcher of the old cluster can have seen (estimated from the backups), and mark it compacted',
+    en: 'bump the revision beyond all that clients of the old cluster can have seen, and mark it compacted; the amount is estimated from the backups',
     zh: '根据已备份的历史计算足够大的提升值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
   }),
   leases: choice(['renew', 'keep', 'drop'], {
@@ -125,7 +125,7 @@ export const changeFlags = {
 export const keepPasswordFlag = texts({
   section: 'change',
   value: '[user=]file',
-  en: 'replace the etcd password of root, or of the given user, that is in the backup; the current password is read from this file or restored data directory',
+  en: 'give root, or the named etcd user, the current password instead of the password in the backup; the current password is read from this file or restored data directory',
   zh: '保存 root（或所指用户）当前密码的文件或已恢复的数据目录；该密码将取代备份中的密码',
 });
 

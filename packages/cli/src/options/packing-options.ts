@@ -36,7 +36,7 @@ export const packingFlags = {
   encryptionRecipientsFile: file({
     field: 'encryption.recipientsFile',
     section: 'encryption',
-    en: 'file of age public keys, one per line; read for each backup, so key rotation needs no restart',
+    en: 'file of age public keys, one per line; the file is read again for each backup, so key rotation needs no restart',
     zh: '接收者文件，每行一个；每次备份时重新读取，轮换密钥无需重启',
   }),
 };

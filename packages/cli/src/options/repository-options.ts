@@ -61,7 +61,7 @@ export const repositoryFlags = {
   storeAddressing: choice(['auto', 'path', 'host', 'cname'], {
     section: 'store',
     default: 'auto',
-    en: 'where the bucket name goes: in the URL path, in the host name, or (OSS only) nowhere, for a custom domain; `auto` recognises the cloud providers, and probes other S3 servers once',
+    en: 'where the bucket name goes: in the URL path, in the host name, or nowhere (only for OSS with a custom domain); `auto` recognises the cloud providers, and probes other S3 servers once',
     zh: 'bucket 位于路径或主机名中，或（OSS）使用绑定的自定义域名；auto 识别各家云；对其他 S3 服务器先读取一次来判断',
   }),
   storeCacert: file({

@@ -7,7 +7,7 @@ export const restoreRootFlags = {
   restoreRoot: files({
     section: 'daemon',
     value: 'paths',
-    en: 'directories to which restores may write if they are requested over NATS',
+    en: 'directories that a restore requested over NATS may write to',
     zh: '通过 NATS 请求的恢复只能写入这些目录之下',
   }),
 };

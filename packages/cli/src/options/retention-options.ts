@@ -90,7 +90,7 @@ export const retentionFlags = {
   garbageCollectionGrace: duration({
     ...fieldWithDefault('retention.graceMs'),
     section: 'retention',
-    en: 'grace period between marking a backup for deletion and deleting it; a restore with read-only access must finish within this time',
+    en: 'grace period between marking a backup for deletion and deleting it; a restore that has read-only access to the store must finish within this time',
     zh: '从标记到真正删除的间隔；无法写入存储的恢复任务须在此时间内完成',
   }),
 };
@@ -102,7 +102,7 @@ export const lockFlags = {
   extendLocks: boolean({
     field: 'retention.extendLocks',
     section: 'retention',
-    en: 'in a bucket with Object Lock, keep each full snapshot locked as long as its deltas, and always keep the latest state and the pins locked',
+    en: 'in a bucket with Object Lock, keep each full snapshot locked as long as its deltas, and always keep the latest backup and all pinned backups locked',
     zh: '在已开启对象锁定的 bucket 中，让全量备份与其增量备份锁定得一样久，并持续锁定最新状态与 pin',
   }),
 };

@@ -37,7 +37,7 @@ export const scheduleFlags = {
     field: 'defrag.windowMs',
     section: 'schedule',
     defaultText: { en: 'no limit', zh: '不限' },
-    en: 'how long after the time of --defrag-schedule members may be defragmented; if the cluster is unhealthy, the defragmentation is retried during this time',
+    en: 'length of the defragmentation window that starts at each time in --defrag-schedule; if the cluster is unhealthy, the defragmentation is retried during this time',
     zh: '从 --defrag-schedule 开始允许碎片整理的时长；在此期间，集群不健康时会重试',
   }),
   defragThreshold: count({
@@ -75,7 +75,7 @@ export const scheduleFlags = {
   clusterWitnesses: choice(['follower', 'free', 'off'], {
     ...fieldWithDefault('proof.witnesses'),
     section: 'schedule',
-    en: 'which hashes to record from etcd to verify the backups. `free` records only the hashes that etcd computes during compaction (3.5.5 and later). If there are none, `follower` also requests a hash from a follower, at most once an hour, in clusters of three or more members. `off` records none',
+    en: 'which hashes to record from etcd to verify the backups. `free` records only the hashes that etcd computes during compaction (3.5.5 and later). `follower` also requests a hash from a follower if etcd has computed none. It does so at most once an hour, and only in clusters of three or more members. `off` records none',
     zh: '验证备份时向成员请求哪些哈希：free：仅压缩留下的哈希（etcd 3.5.5 起）；follower：没有时可由三成员以上集群的一个 follower 计算，每小时至多一次；off：不询问',
   }),
   mergeDeltas: boolean({
@@ -100,7 +100,7 @@ export const gcPeriodFlag = {
   garbageCollectionPeriod: duration({
     ...fieldWithDefault('retention.gcPeriodMs'),
     section: 'retention',
-    en: 'how often to check whether garbage collection is due; it runs after a new full snapshot, and when a grace period ends',
+    en: 'how often to check whether garbage collection is due; garbage collection runs after a new full snapshot, and when a grace period ends',
     zh: '检查是否需要清理备份的计划；实际清理在新的全量备份之后，以及已标记对象的宽限期结束后进行',
   }),
 };

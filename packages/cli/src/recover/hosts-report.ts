@@ -58,7 +58,7 @@ function describeTargetState({
   if (undoes !== undefined) {
     return [
       {
-        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. Its revision is bumped, so that Kubernetes reloads its caches.`,
+        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. The cluster's revision is bumped, so that Kubernetes reloads its caches.`,
         zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据，并提升 revision，使 Kubernetes 重新加载缓存。`,
       },
     ];

@@ -25,7 +25,7 @@ export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[]
   const ofStandIns = [
     { en: `New members: ${newMembers}.`, zh: `新成员：${newMembers}。` },
     {
-      en: `They replace these members, which do not respond and must stay shut down: ${replaced}.`,
+      en: `The new members replace these old members, which do not respond and must stay shut down: ${replaced}.`,
       zh: `它们将替代以下成员；这些成员没有响应，且必须保持停机：${replaced}。`,
     },
   ];

@@ -81,7 +81,7 @@ export const restoreFlags = {
   }),
   fromVersion: etcdRelease({
     defaultText: { en: 'unknown', zh: '未知' },
-    en: 'version of the etcd that wrote the write-ahead log next to --from-file, such as 3.5.16; it determines which transactions etcd rejected',
+    en: 'version of the etcd that wrote the write-ahead log next to --from-file, such as 3.5.16; the version is needed to tell which transactions etcd rejected',
     zh: '写下 --from-file 旁日志的 etcd 版本，如 3.5.16：它决定哪些事务当时被拒绝',
   }),
   ...momentFlags,
@@ -113,7 +113,7 @@ export const restoreFlags = {
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'restore all members (1 to 7), into --data-dir with {name} replaced, or else <data-dir>-<name>',
+    en: 'restore all members (1 to 7), each into its own directory; {name} in --data-dir stands for the member name, otherwise <data-dir>-<name> is used',
     zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,

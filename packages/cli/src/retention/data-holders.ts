@@ -257,7 +257,7 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
       }),
     hosts !== '' &&
       other('host-files', {
-        en: `The host files of ${hosts}. The newest files of each host are kept unchanged, and so are the files of a rewritten full snapshot.`,
+        en: `The host files of ${hosts}. The newest files of each host are kept unchanged. If a full snapshot is rewritten, the host files stored with it are also kept.`,
         zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
@@ -271,7 +271,7 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
         zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
     other('hosts', {
-      en: 'The data of any other NATS server, the cache of the commands get and at (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
+      en: 'The data of any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
       zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
     }),
   ].filter((holder) => holder !== false);

@@ -15,7 +15,7 @@ export const gcCommand = defineCommand({
     zh: '按规则删除旧备份，或删除某时间点之前的全部备份',
   },
   description: {
-    en: '`plan` shows which backups would be kept or deleted and why, and what could then no longer be restored. `apply` marks backups for deletion, and deletes those that were marked at least one grace period ago. The newest chain, the last chain that passed a test restore, pinned revisions and locked objects are always kept. It needs only the store. Pass the same retention flags as to the daemon, preferably in a configuration file.',
+    en: '`plan` shows which backups would be kept or deleted and why, and what could then no longer be restored. `apply` marks backups for deletion, and deletes those that were marked at least one grace period ago. The newest chain (a full snapshot and its deltas) is always kept. So are the most recent chain that passed a test restore, pinned revisions and locked objects. The command needs only the store. Pass the same retention flags as to the daemon, preferably in a configuration file.',
     zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次通过恢复测试的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
   },
   argument: {

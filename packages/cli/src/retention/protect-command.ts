@@ -9,7 +9,7 @@ export const protectCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'extend the object locks on backups', zh: '延长备份的对象锁定' },
   description: {
-    en: "Extends the locks in a bucket with object lock. Each lock starts when its object is uploaded, so the lock on a full snapshot expires before the locks on the later deltas that depend on it. Without a point in time, the objects needed to restore each revision stay locked for as long as the newest of them, and the newest state and all pins are locked for the bucket's default period from now. With a point in time or --until, all objects needed to restore that point are locked until then. A lock in compliance mode cannot be removed.",
+    en: "Extends the locks in a bucket with object lock. Each lock starts when its object is uploaded, so the lock on a full snapshot expires before the locks on the later deltas that depend on it. If you give no point in time, each object stays locked as long as the newest object that depends on it. In addition, the newest state and all pinned backups are locked for the bucket's default period, starting now. With a point in time or --until, all objects needed to restore that point are locked until the time of --until, or by default for the bucket's default period. A lock in compliance mode cannot be removed.",
     zh: '用于已开启对象锁定的 bucket。锁定期从上传时算起，因此全量备份会早于依赖它的增量备份解锁。不指定时间点时，每个 revision 都获得其最新对象的保护期，最新状态与所有 pin 则从现在起再获得 bucket 的默认保护期。指定时间点或 --until 时，将该时间点所需的全部对象锁定到该时间点。compliance 模式的锁定无法撤销。',
   },
   argument: {

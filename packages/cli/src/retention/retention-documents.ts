@@ -40,7 +40,7 @@ const losses = {
       heldBy: z.array(holder),
       uncertainTo: z
         .int()
-        .describe('the revisions up to this one were captured late, and may be older than the given time')
+        .describe('the revisions up to this one were captured late, and may have been written before the time of --before')
         .optional(),
       includesOffsite: z.boolean().describe('true: the removal also applies to the off-site copy'),
       warnings: z.array(z.string()).describe('the warnings that a restore to this point in time would print'),
@@ -56,7 +56,7 @@ const losses = {
 export const shownRetentionSchema = z
   .record(z.string(), z.unknown())
   .describe(
-    "the rules in effect, as in a cluster's settings; heldUntil is when a pending shorter retention replaces them",
+    "the rules in effect, as in a cluster's settings; heldUntil is the time at which a pending change to a shorter retention takes effect",
   );
 
 export const listedPinSchema = z.object({

@@ -12,7 +12,7 @@ export const unpinCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'remove a pin', zh: '取消固定' },
   description: {
-    en: 'Removes pins, so that the retention policy applies to their backups again. There is no command that deletes a single backup, because the deltas around it contain the same data. To delete all backups before a point in time, use `gc apply --before`.',
+    en: 'Removes pins, which protect backups from deletion. The retention policy then applies to those backups again. There is no command that deletes a single backup, because the incremental backups (deltas) before and after it contain the same data. To delete all backups before a point in time, use `gc apply --before`.',
     zh: '取消一个或多个 pin：此后其所保留的备份仅由保留策略决定。没有命令可以单独删除某一个备份，因为它前后的增量备份含有相同的数据。`gc apply --before` 可删除某时间点之前的全部备份。',
   },
   argument: {

@@ -13,7 +13,7 @@ export const rollbackCommand = defineCommand({
     zh: '把某个前缀、命名空间或 Helm release 回滚到过去的时间点',
   },
   description: {
-    en: 'Returns the selected keys to a point in time: it restores keys that were deleted since then, reverts keys that were changed, and deletes keys that were created. It shows the plan with diffs and asks for confirmation. It pins the current state before it writes, and finally prints the command that undoes the rollback. Other keys and concurrent writes are never overwritten. Exit code 8 means that some keys could not be rolled back. After an interruption, run the same command again.',
+    en: 'Returns the selected keys to a point in time: it restores keys that were deleted since then, reverts keys that were changed, and deletes keys that were created. It shows the plan with diffs and asks for confirmation. Before it writes, it pins the backup of the current state to protect that backup from deletion. At the end, it prints the command that undoes the rollback. Other keys and concurrent writes are never overwritten. Exit code 8 means that some keys could not be rolled back. After an interruption, run the same command again.',
     zh: '恢复该时间点之后被删除的内容，还原被修改的内容，删除新建的内容。先显示带差异的计划并固定现状，确认后写入，最后输出可撤销本次回滚的命令。绝不改动其他 key，也不覆盖并发写入。退出码 8 表示有内容未能恢复原状。中断后重新执行同一命令即可完成。',
   },
   argument: {

@@ -23,7 +23,7 @@ export const rollbackFlags = {
       'before-delete-namespace',
       'timeline',
     ],
-    en: 'undo the newest change of one key or object; a new status does not count as a change',
+    en: 'undo the newest change of one key or object; updates that changed only an object\'s `.status` are ignored',
     zh: '撤销单个 key 或对象的最近一次变更；仅 status 的更新不算变更',
   }),
   release: text({
@@ -41,7 +41,7 @@ export const rollbackFlags = {
   keep: list({
     value: 'kinds',
     lineOnly: true,
-    en: 'do not delete objects of these types (same values as --allow-delete), or objects whose deletion would remove them',
+    en: 'do not delete objects of these types (same values as --allow-delete), or any object whose deletion would also remove objects of these types',
     zh: '不删除这些内容（写法同 --allow-delete），也不删除会连带删除它们的对象',
   }),
   pin: boolean({
@@ -52,7 +52,7 @@ export const rollbackFlags = {
   }),
   pinFor: duration({
     default: '7d',
-    en: 'how long the state before the rollback stays pinned',
+    en: 'how long the backup from before the rollback stays pinned (protected from deletion)',
     zh: '回滚前的状态保持固定的时长',
   }),
   ...kubeconfigFlags({
@@ -64,7 +64,7 @@ export const rollbackFlags = {
     zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
   }),
   leasedKeys: choice(['renew', 'leave-out'], {
-    en: 'how to treat keys with a lease: roll them back (with a new lease if the old one has expired), or leave them unchanged; by default, only keys that are now attached to another live lease are left unchanged',
+    en: 'how to treat keys with a lease: roll them back (with a new lease if the old one has expired), or leave them unchanged; by default, a key is rolled back unless it is now attached to a different lease that has not expired',
     zh: '绑定租约的 key：一并回滚（原租约已结束时绑定新租约），或保持不变；默认只保留此后被其他有效租约占用的 key',
   }),
   wait: duration({

@@ -7,7 +7,7 @@ export const setupCommand = defineCommand({
   task: 'shell',
   summary: { en: 'download nats-server and etcd if they are missing', zh: '获取缺少的 nats-server 和 etcd' },
   description: {
-    en: "Downloads the programs that `snapshot`, `up` and `demo` need, unless they are installed. On Debian and Ubuntu, it unpacks the distribution's packages into a directory of the user, without root. It does not start the programs. Afterwards, these commands can start offline.",
+    en: "Downloads the programs that `snapshot`, `up` and `demo` need, unless they are installed. On Debian and Ubuntu, it unpacks the distribution's packages into a directory that belongs to you, so it does not need root. It does not start the programs. Afterwards, `snapshot`, `up` and `demo` can start offline.",
     zh: '获取 `snapshot`、`up` 和 `demo` 要启动的程序（若尚未安装）：在 Debian 和 Ubuntu 上取自系统软件包，无需 root，存放在用户目录中。不启动任何程序。此后这些命令无需联网即可启动。',
   },
   flags: { ...outputFlags },

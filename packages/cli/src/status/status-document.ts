@@ -45,7 +45,7 @@ export const statusSchema = z.object({
                 tick: z.string().optional(),
               })
               .describe(
-                'the last copy; tick is the time of the last successful copy, which includes everything uploaded before then',
+                'the most recent copy run; `tick` is the time of the last successful run. Everything uploaded before that time has been copied',
               )
               .optional(),
             behindMs: z
@@ -156,7 +156,7 @@ export const statusSchema = z.object({
           databaseBytes: z.int().describe('of the largest member'),
           quotaBytes: z.int().optional(),
           ...verdictResultSchema.shape,
-          notes: z.array(z.string()).describe('the advice as sentences, except on alarms and space'),
+          notes: z.array(z.string()).describe('advice in full sentences; advice about alarms and space is not included'),
         })
         .describe('present if this command queried the etcd members')
         .optional(),
@@ -212,11 +212,11 @@ export const statusSchema = z.object({
                 now: z.record(z.string(), z.unknown().describe('the full snapshot after the loss')),
                 isOpen: z
                   .boolean()
-                  .describe('etcd restarted without that state, so a restore needs --timeline')
+                  .describe('etcd restarted without the data that it had before the loss, so a restore needs --timeline')
                   .optional(),
                 pin: z
                   .string()
-                  .describe('the pin that keeps the state before the loss; unpin clears the alarm')
+                  .describe('the pin that protects the backup from before the loss; `unpin` clears the alarm')
                   .optional(),
               }),
             )

@@ -75,7 +75,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     throw notInSettings(name, NAME_DIRECTLY_REMEDY);
   }
   const remedy = {
-    en: 'Use one of these destinations. Configuration changes since the latest full snapshot, delta or garbage collection are not yet recorded in the store.',
+    en: 'Use one of these destinations. A configuration change is recorded in the store only with the next full snapshot, delta or garbage collection.',
     zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
   };
   const chosen = storeOf(stored.spec, name, remedy);

@@ -86,7 +86,7 @@ export async function requireCurrentKeys(
   };
   if (options.isEmergency === true) {
     return say({
-      en: `WARNING: ${message.en}. The recovery continues. Keep this machine's key to decrypt the backup.`,
+      en: `WARNING: ${message.en}. The recovery continues. Keep this machine's key, because you need it to decrypt this backup.`,
       zh: `警告：${message.zh}。修复继续进行，请保留本机的密钥。`,
     });
   }

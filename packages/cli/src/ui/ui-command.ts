@@ -12,7 +12,7 @@ export const uiCommand = defineCommand({
   task: 'look',
   summary: { en: 'open the console in a browser', zh: '在浏览器中打开控制台' },
   description: {
-    en: 'Serves the web console on this machine only, and prints a one-time link. The console shows a timeline of backups, writes and deletions, the keys and values at any point in time, the history of each key, and the `undelete` command that restores a key. With --nats, or on a host with a running daemon, it shows all clusters of that fleet or daemon. With a daemon or --endpoints, it also shows the running cluster. It writes to the cluster only with --allow-writes or --write-username.',
+    en: 'Serves the web console on this machine only, and prints a one-time link. The console shows backups, writes and deletions over time. It also shows the keys and values at any point in time, the history of each key, and the `undelete` command that restores a key. With --nats, or on a host with a running daemon, it shows all clusters of that fleet or daemon. With a daemon or --endpoints, it also shows the running cluster. It writes to the cluster only with --allow-writes or --write-username.',
     zh: '仅在本机提供页面，并输出一个一次性链接。可查看备份、写入与删除的时间线，任意时间点的 key 与 value，单个 key 的历史，以及用于恢复的 `undelete` 命令。指定 --nats 或旁边有守护进程运行时，显示其全部集群。旁边有守护进程或指定 --endpoints 时还可查看运行中的集群；仅在指定 --allow-writes 或 --write-username 时才会写入。',
   },
   flags: uiFlags,

@@ -31,7 +31,7 @@ export const uiFlags = {
   }),
   ...accessFlags,
   allowWrites: boolean({
-    en: 'let the console change the running cluster, with the permissions of --etcd-username; with --nats and no --endpoints, the restorers write',
+    en: 'let the console change the running cluster, with the permissions of --etcd-username; with --nats and no --endpoints, the fleet\'s restorer services make the changes',
     zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
   }),
   ...writeClustersFlag,
@@ -57,7 +57,7 @@ export const uiFlags = {
   nats: {
     ...remoteReadFlags.nats,
     defaultText: { en: 'a daemon, or else the repository', zh: '守护进程，否则为仓库' },
-    en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the NATS user `gateway` has the required permissions',
+    en: 'show all clusters of the fleet at this NATS URL, such as nats://host:4222; the NATS user `gateway` has the required permissions',
     zh: '显示该 NATS 上的全部集群，如 nats://host:4222；用户 gateway 拥有所需权限',
   },
   ...liveFlags,

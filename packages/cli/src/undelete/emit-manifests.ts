@@ -45,7 +45,7 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
     zh: '不含旧 token，Kubernetes 会签发新 token',
   },
   'volume-retained': {
-    en: 'Printed with an extra manifest that binds their volume again. Remove that manifest before you apply the file a second time, or if the volume now belongs to another claim or its disk is gone',
+    en: 'Printed with an extra manifest that binds their volume again. Remove that manifest before you apply the file a second time. Also remove it if the volume now belongs to another claim, or if the volume\'s disk is gone',
     zh: '附带重新绑定其卷的清单；再次应用之前，或该卷已被其他 PVC 使用、磁盘已不存在时，请删除该清单',
   },
   'volume-deleted': {
@@ -53,7 +53,7 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
     zh: '不含原来的卷（它已不存在或回收策略为 Delete）：将获得新的空卷',
   },
   'unknown-field': {
-    en: 'kubectl will reject these manifests, because this version of etcd-ops has no name for one of their fields, and prints only its protobuf number. Remove that field, or run undelete without -o yaml',
+    en: 'kubectl will reject these manifests, because this version of etcd-ops has no name for one of their fields. That field is printed as its protobuf number. Remove that field, or run undelete without -o yaml',
     zh: 'kubectl 会拒绝这些清单，因为当前 etcd-ops 只知道某个字段的编号；请删除该字段，或不带 -o yaml 运行 undelete',
   },
   'old-version': {

@@ -44,7 +44,7 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     }
     const [{ en, zh }, remedy] = [describeRegistries(others), advice(others)];
     const warning = {
-      en: `${en}. This plan is for ${REGISTRY_PREFIX}. ${remedy.en}`,
+      en: `${en}. This plan treats only the keys under ${REGISTRY_PREFIX} as Kubernetes objects. ${remedy.en}`,
       zh: `${zh}。此计划针对 ${REGISTRY_PREFIX}。${remedy.zh}`,
     };
     writeStderr(`etcd-ops: ${ownText(warning)}\n`);

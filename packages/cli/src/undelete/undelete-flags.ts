@@ -33,7 +33,7 @@ export const undeleteFlags = {
     form: 'verbatim',
     lineOnly: true,
     conflicts: ['to-namespace', 'kubeconfig', 'kube-target'],
-    en: 'restore the keys under this prefix instead; it replaces --prefix, or is prepended to each key',
+    en: 'restore the keys under this prefix instead; the new prefix replaces that of --prefix; without --prefix, it is prepended to each key',
     zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
   }),
   toNamespace: text({
@@ -50,7 +50,7 @@ export const undeleteFlags = {
   kubeTarget: text({
     value: 'name',
     lineOnly: true,
-    en: 'like --kubeconfig, with --nats: the restorer service uses its file <name>.kubeconfig',
+    en: 'with --nats, use this instead of --kubeconfig; the restorer service reads its own file <name>.kubeconfig',
     zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
   }),
   generated: boolean({

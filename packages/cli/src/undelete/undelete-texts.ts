@@ -75,7 +75,7 @@ const EN = {
     'encryption-key':
       'Add --encryption-config FILE to check the encryption keys, and to encrypt the objects with the current key.',
     'owner-unknown':
-      'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. As long as the encrypted objects are missing, Kubernetes deletes any restored objects that they own.',
+      'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. Kubernetes deletes a restored object again if its owner is one of the missing encrypted objects.',
     uninstalled: 'Add --overwrite to restore the old state of the Helm release record.',
     'release-unknown':
       'Add --encryption-config FILE so that the state of the Helm release can be read, or use a --time before `helm uninstall`.',

@@ -51,7 +51,7 @@ export const verifyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'newest'],
-    en: 'only this full snapshot, or the full snapshot of this pin, and the deltas after it',
+    en: 'only this full snapshot and the deltas after it; you can also name a pin to select its full snapshot',
     zh: '只校验该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   revision: revision({
@@ -79,7 +79,7 @@ export const verifyFlags = {
   witnesses: count({
     value: 'count',
     default: 3,
-    en: 'number of hashes recorded from etcd to compare each chain with, newest first',
+    en: 'how many of the hashes recorded from etcd to check in each test restore; the newest hashes are used',
     zh: '每条链与多少个已保存的成员哈希比较（从最新的开始）',
   }),
   tempDir: directory({
