@@ -9,15 +9,17 @@ const checkSchema = z.object({
   findings: z.array(
     z.object({
       level: z.string().describe('ok, skip, warn or fail'),
-      id: z.string().describe('for programs: etcd.quorum, store.lifecycle, backup.full, ...'),
+      id: z.string().describe('an identifier for scripts: etcd.quorum, store.lifecycle, backup.full, ...'),
       what: z.string(),
       why: z.string(),
       remedy: z.string().optional(),
       code: z.string().optional(),
-      answer: z.string().describe('of --full-probe: yes, no or unknown').optional(),
+      answer: z.string().describe('the result of a --full-probe test: yes, no or unknown').optional(),
     }),
   ),
-  problems: z.array(describedProblemSchema).describe('the most urgent first; the exit code follows the findings'),
+  problems: z
+    .array(describedProblemSchema)
+    .describe('the problems, most urgent first; the exit code depends on the field `findings`'),
   invariants: invariantsSchema,
 });
 

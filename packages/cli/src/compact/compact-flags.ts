@@ -18,7 +18,7 @@ export const compactFlags = {
   revision: count({
     value: 'revision',
     conflicts: ['keep-history'],
-    en: 'compact at this revision instead of the newest; later revisions stay restorable from the new full snapshot',
+    en: 'compact at this revision instead of the newest; you can still restore later revisions from the new full snapshot',
     zh: '压缩到该 revision 而非最新：新的全量备份可恢复从该 revision 起的每个 revision',
   }),
   keepHistory: text({

@@ -23,7 +23,7 @@ const fleetFlags = {
   schedule: text({
     ...scheduleFlags.schedule,
     default: '@daily',
-    en: `${scheduleFlags.schedule.en}; a full snapshot is taken earlier if the backup chain gets long`,
+    en: `${scheduleFlags.schedule.en}; a full snapshot is taken earlier if many deltas have accumulated since the previous one`,
     zh: `${scheduleFlags.schedule.zh}；备份链过长时会提前做全量备份`,
   }),
   defragSchedule: text({ ...scheduleFlags.defragSchedule, default: 'never' }),

@@ -67,7 +67,7 @@ export const natsConfigCommand = defineCommand({
     },
     {
       command: 'etcd-ops nats-config --dir /etc/nats --rotate watcher',
-      en: 'a new secret for one role',
+      en: 'create a new secret for one role',
       zh: '为某个角色重新生成密钥',
     },
   ],

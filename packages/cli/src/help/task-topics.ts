@@ -181,7 +181,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'alert rules',
-        en: 'The package includes Prometheus alert rules in deploy/prometheus/alerts.yml, next to the package\'s docs directory. Grafana dashboards are in deploy/grafana.',
+        en: "The package includes Prometheus alert rules in deploy/prometheus/alerts.yml, next to the package's docs directory. Grafana dashboards are in deploy/grafana.",
         zh: '告警规则在软件包中与 docs 并列的 deploy/prometheus/alerts.yml 中，Grafana 仪表盘在 deploy/grafana 中。',
       },
       {
@@ -199,7 +199,7 @@ export const TASK_TOPICS = {
   },
   maintenance: {
     text: {
-      en: "The daemon defragments the members one at a time, and can compact etcd's history once it is backed up. You do not need to pause the backups to restart or upgrade etcd. `etcd-ops help changes` shows how to change the settings below, and how to pause.",
+      en: "The daemon defragments the members one at a time, and can compact the part of etcd's history that is already backed up. You do not need to pause the backups to restart or upgrade etcd. `etcd-ops help changes` shows how to change the settings below, and how to pause.",
       zh: '守护进程会逐个对成员做碎片整理，也可以压缩已存入备份的 etcd 历史。重启或升级 etcd 无需暂停备份。修改下列设置以及暂停的方法见 `etcd-ops help changes`。',
     },
     forms: [

@@ -34,7 +34,7 @@ const WHICH_KEY = {
 };
 
 const KEY_IS_KEPT = {
-  en: 'The bucket has no usable copy of the daemon\'s encryption key, so the key that you provided is saved on this machine.',
+  en: "The bucket has no usable copy of the daemon's encryption key, so the key that you provided is saved on this machine.",
   zh: 'bucket 中没有能解密备份的守护进程密钥，因此本机会保存你给出的密钥。',
 };
 

@@ -68,7 +68,9 @@ const full = z.object({
   trailingHash: z.string().describe('right: the SHA-256 appended by snapshot save matches; absent: a copied db'),
   manifest: z
     .string()
-    .describe('`fits`, or `absent` if there is no manifest next to the file; all fields except trailingHash come from the manifest'),
+    .describe(
+      '`fits`, or `absent` if there is no manifest next to the file; all fields except trailingHash come from the manifest',
+    ),
   cluster: z.string(),
   timeline: z.int(),
   clusterId: z.string(),
@@ -95,7 +97,9 @@ const delta = z.object({
 
 const leaseObject = z.object({
   timeline: z.int(),
-  revision: z.int().describe('the newest revision that had been captured when the lease records in this file were read'),
+  revision: z
+    .int()
+    .describe('the newest revision that had been captured when the lease records in this file were read'),
   observed: z.string(),
   clusterId: z.string(),
   leases: z.int(),
@@ -106,7 +110,7 @@ const record = z
   .object({
     full: z.string().describe('for a manifest, the state of its full snapshot: present, absent or of another size'),
   })
-  .catchall(z.unknown().describe('its own fields, see FORMAT.md'));
+  .catchall(z.unknown().describe('the fields of the document itself; see FORMAT.md'));
 
 const wal = z.object({
   memberId: z.string(),
@@ -114,8 +118,8 @@ const wal = z.object({
   segments: z.int(),
   logBytes: z.int(),
   entries: z.int().describe('including overwritten entries'),
-  firstIndex: z.int().describe('range of entries without a gap'),
-  lastIndex: z.int().describe('range of entries without a gap'),
+  firstIndex: z.int().describe('the first index of the range of entries that has no gap'),
+  lastIndex: z.int().describe('the last index of the range of entries that has no gap'),
   term: z.int(),
   commit: z.int(),
   configChanges: z.int(),

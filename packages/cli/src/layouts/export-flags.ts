@@ -35,7 +35,7 @@ export const exportFlags = {
     section: 'point',
     behindAt: 'timeline',
     defaultText: { en: 'the newest', zh: '最新' },
-    en: 'last revision to write',
+    en: 'export up to this revision',
     zh: '只导出到该 revision 为止',
   }),
   newest: boolean({

@@ -6,7 +6,9 @@ const proof = z.object({
   proof: z.string(),
   verdict: z
     .string()
-    .describe('`ok`, `failed` or `open`; `open` means that no error was found, but there was no data from etcd to compare with'),
+    .describe(
+      '`ok`, `failed` or `open`; `open` means that no error was found, but there was no data from etcd to compare with',
+    ),
   timeline: z.int(),
   full: z.string(),
   from: z.int(),
@@ -61,14 +63,19 @@ export const listSchema = z.object({
           seenAt: z.string().describe('when the cluster was last seen in this state').optional(),
           cause: z
             .string()
-            .describe('snapshots from `compact` and `import` were not taken from the cluster, so they are never used to verify other backups'),
+            .describe(
+              'snapshots from `compact` and `import` were not taken from the cluster, so they are never used to verify other backups',
+            ),
           etcdVersion: z.string(),
           codec: z.string(),
           stale: z
             .boolean()
             .describe('true: from a member without quorum; acknowledged writes may be missing')
             .optional(),
-          superseded: z.boolean().describe('true: a later full snapshot contains all the data of this snapshot').optional(),
+          superseded: z
+            .boolean()
+            .describe('true: a later full snapshot contains all the data of this snapshot')
+            .optional(),
           hostFiles: z.array(z.object({ host: z.string(), key: z.string(), bytes: z.int() })).optional(),
         }),
       ),

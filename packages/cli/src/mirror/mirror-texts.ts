@@ -47,7 +47,7 @@ const EN = {
       "check the source cluster, the daemon that backs it up, and the mirror's log",
     ],
     'older-version': [
-      'the mirror\'s position was written by an older etcd-ops version, which does not report whether the mirror is running',
+      "the mirror's position was written by an older etcd-ops version, which does not report whether the mirror is running",
       'check whether the mirror process is running, or upgrade its etcd-ops',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,

@@ -59,11 +59,13 @@ export const historySchema = z.object({
   history: z.array(
     z.object({
       revision: z.int(),
-      timeline: z.int().optional().describe('set only for a revision from before a restore'),
+      timeline: z.int().optional().describe('set only if the revision was written before the cluster was restored'),
       time: z.string().optional(),
       before: z
         .string()
-        .describe('the change was made before this time; set instead of `time` if the change is recorded only in a full snapshot')
+        .describe(
+          'the change was made before this time; set instead of `time` if the change is recorded only in a full snapshot',
+        )
         .optional(),
       key: z.string(),
       change: z.string(),
@@ -86,7 +88,12 @@ export const diffSchema = z.object({
       key: z.string(),
       change: z.string(),
       revision: z.int().describe('the last revision that changed the key; absent if the deletion was not recorded'),
-      timeline: z.int().describe('set if the change is only in this earlier timeline, and not in `latest`').optional(),
+      timeline: z
+        .int()
+        .describe(
+          'set if the change exists only in an earlier timeline (the history before a restore), and not in `latest`',
+        )
+        .optional(),
       bytes: z.int(),
       before: z.string().describe('in base64').optional(),
       after: z.string().describe('in base64').optional(),

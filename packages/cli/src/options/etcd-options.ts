@@ -110,7 +110,7 @@ export const etcdTimeoutFlags = {
   etcdDefragTimeout: duration({
     ...fieldWithDefault('timeouts.defragMs'),
     section: 'etcd',
-    en: 'timeout of defragmenting a member',
+    en: 'timeout for defragmenting one member',
     zh: 'etcd 碎片整理超时时间',
   }),
 };

@@ -121,7 +121,7 @@ export const initFlags = {
     section: 'encryption',
     value: 'hash',
     notInFile: true,
-    en: 'fingerprint that verifies the public keys recorded in the bucket; `init` prints it on the first host',
+    en: 'fingerprint that verifies the public keys recorded in the bucket; `init` prints the fingerprint when you set up the first host',
     zh: '用于确认 bucket 中的接收者；由第一台主机输出',
   }),
   rotateKey: file({

@@ -26,7 +26,7 @@ export const readMomentFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix', 'before-delete-namespace'],
-    en: 'the revision just before this key\'s most recent deletion; without a value, uses the selected keys',
+    en: "the revision just before this key's most recent deletion; without a value, uses the selected keys",
     zh: '该 key 最近一次被删除之前的最后一个 revision；不带值时指所读取的 key',
   }),
 };
@@ -88,7 +88,7 @@ export const cacheFlags = {
   cacheDir: directory({
     section: 'source',
     defaultText: { en: 'etcd-ops in XDG_CACHE_HOME or ~/.cache', zh: 'XDG_CACHE_HOME 或 ~/.cache 下的 etcd-ops' },
-    en: 'cache of restored databases, readable only by you; encrypted backups are cached only if this directory is in memory (tmpfs)',
+    en: 'directory for caching restored databases, readable only by you; encrypted backups are cached only if this directory is in memory (tmpfs)',
     zh: '已恢复的数据库缓存在此供下次使用，仅本人可读；加密备份仅在该目录位于内存（tmpfs）时才缓存',
   }),
   cacheSize: bytes({

@@ -49,7 +49,7 @@ export const momentFlags = {
     value: 'key',
     conflicts: others('before-delete'),
     widened: { by: 'prefix', to: 'before-delete-prefix' },
-    en: 'the revision just before this key\'s most recent deletion; with --prefix, this flag works like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them',
+    en: "the revision just before this key's most recent deletion; with --prefix, this flag works like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them",
     zh: '恢复到该 key 最近一次被删除之前的最后一个 revision；另加不带值的 --prefix 时等同 --before-delete-prefix；非文本的 key 按 `etcdctl get --hex` 的输出填写',
   }),
   beforeDeletePrefix: text({

@@ -66,13 +66,13 @@ export const natsOpsFlags = {
   natsOpsNkey: file({
     section: 'ops',
     aliases: ['nats-ops-nkey-file'],
-    en: 'nkey seed file for the account OPS',
+    en: 'nkey seed file for the NATS account OPS',
     zh: '保存 OPS 账户 nkey 种子的文件',
   }),
   natsOpsCreds: file({
     section: 'ops',
     aliases: ['nats-ops-creds-file'],
-    en: 'credentials file for the account OPS (.creds)',
+    en: 'credentials file for the NATS account OPS (.creds)',
     zh: 'OPS 账户凭证文件（.creds）',
   }),
 };

@@ -45,7 +45,7 @@ export const packingFlags = {
 export const recipientFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
-    en: 'encrypt the safety backup with these public keys, instead of those recorded in the store',
+    en: 'encrypt the safety backup (taken before the cluster is changed) with these public keys, instead of those recorded in the store',
     zh: '把安全备份加密给这些公钥，而不论存储中的记录',
   },
   encryptionRecipientsFile: {

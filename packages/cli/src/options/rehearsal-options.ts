@@ -6,7 +6,7 @@ export const rehearsalFlags = {
     section: 'daemon',
     value: 'program',
     defaultText: { en: 'the installed etcd, if any', zh: '已安装的 etcd（如有）' },
-    en: "etcd binary that is started on each scheduled test restore, as with `verify --boot`; 'none' skips this boot test",
+    en: "etcd binary to start on the restored data in each scheduled test restore, as with `verify --boot`; 'none' skips this boot test",
     zh: '每次定时恢复测试时在恢复结果上启动的 etcd，同 `verify --boot`；none 表示不启动',
   }),
   proofCommand: text({

@@ -117,7 +117,7 @@ export const repositoryFlags = {
     section: 'upload',
     value: 'id',
     defaultText: { en: "the bucket's default key", zh: 'bucket 的默认密钥' },
-    en: 'key for --store-sse KMS',
+    en: 'ID of the key for --store-sse KMS',
     zh: '--store-sse KMS 使用的密钥',
   }),
 };

@@ -84,7 +84,7 @@ export const retentionFlags = {
       en: 'with-base, or newest-chain if --point-in-time-window is set',
       zh: 'with-base；指定 --point-in-time-window 时为 newest-chain',
     },
-    en: 'which deltas to keep outside --point-in-time-window: `with-base` keeps the deltas of every kept full snapshot, and `newest-chain` keeps only those of the latest full snapshot',
+    en: 'which deltas (incremental backups) to keep once they are older than --point-in-time-window: `with-base` keeps the deltas of every kept full snapshot, and `newest-chain` keeps only those of the latest full snapshot',
     zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量',
   }),
   garbageCollectionGrace: duration({

@@ -14,7 +14,7 @@ export const scheduleFlags = {
   deltaSnapshotPeriod: duration({
     ...fieldWithDefault('snapshots.deltaPeriodMs'),
     section: 'schedule',
-    en: 'interval between deltas; 0 turns them off',
+    en: 'interval between deltas (incremental backups); 0 turns them off',
     zh: '增量备份间隔；0 表示关闭增量备份',
   }),
   deltaSnapshotMemoryLimit: bytes({
@@ -69,7 +69,7 @@ export const scheduleFlags = {
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
-    en: "cron schedule of test restores, which restore the latest backup chains and compare them with the cluster's data; 'never' turns them off",
+    en: "cron schedule of test restores, which restore the latest full snapshots with their deltas, and compare the result with the cluster's data; 'never' turns them off",
     zh: '恢复测试的 cron 计划：恢复最新的备份链并与集群内容比较；never 表示关闭',
   }),
   clusterWitnesses: choice(['follower', 'free', 'off'], {

@@ -23,7 +23,7 @@ export const targetFlags = {
     completes: 'directory',
     section: 'target',
     defaultText: { en: 'the off-site store of `init`', zh: '`init` 设置的异地存储' },
-    en: 'target bucket or folder (Local)',
+    en: 'target bucket, or local directory',
     zh: '目标 bucket 或主机目录（Local）',
   }),
 };

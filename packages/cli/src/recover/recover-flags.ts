@@ -92,7 +92,7 @@ export const recoverFlags = {
   peerUrls: list({
     value: 'urls',
     defaultText: { en: 'unchanged', zh: '原地址' },
-    en: 'member: the member\'s peer URLs, or name=url for several members; needed if an interrupted run has already removed the member',
+    en: "member: the member's peer URLs, or name=url for several members; needed if an interrupted run has already removed the member",
     zh: 'member：其他成员访问它的地址；上次执行在移除后中断时需要给出；多个成员写作 name=url',
     notInFile: true,
   }),

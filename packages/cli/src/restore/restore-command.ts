@@ -50,7 +50,7 @@ export const restoreCommand = defineCommand({
     },
     {
       command: 'etcd-ops restore --from-file snapshot.db --data-dir restored',
-      en: 'a file from `etcdctl snapshot save`',
+      en: 'restore a file from `etcdctl snapshot save`',
       zh: '从 etcdctl snapshot save 的文件恢复',
     },
     {
@@ -62,13 +62,13 @@ export const restoreCommand = defineCommand({
     {
       command:
         'etcd-ops restore --cluster-name prod --data-dir m1.etcd --name m1 --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380',
-      en: 'one member of three',
+      en: 'restore one of three members',
       zh: '三节点集群中的一个成员',
     },
     {
       command:
         'etcd-ops restore --cluster-name prod --all-members --data-dir restored/{name} --owner etcd:etcd --start-files start --initial-cluster m1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380',
-      en: 'all three members, with files to start them',
+      en: 'restore all three members, with start files',
       zh: '一次恢复三个成员，并生成启动文件',
     },
     {

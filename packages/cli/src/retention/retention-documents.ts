@@ -28,7 +28,7 @@ const holder = z.object({
     .describe(
       'pin, locked, unreadable, left, unstored, displaced, versions, destination, pause, etcd, free-pages, host-files, foreign, state or hosts',
     ),
-  isBackup: z.boolean().describe('true: apply exits with code 9'),
+  isBackup: z.boolean().describe('if true, `gc apply` exits with code 9'),
   message: z.string(),
 });
 const losses = {
@@ -40,7 +40,9 @@ const losses = {
       heldBy: z.array(holder),
       uncertainTo: z
         .int()
-        .describe('the revisions up to this one were captured late, and may have been written before the time of --before')
+        .describe(
+          'the revisions up to this one were captured late, and may have been written before the time of --before',
+        )
         .optional(),
       includesOffsite: z.boolean().describe('true: the removal also applies to the off-site copy'),
       warnings: z.array(z.string()).describe('the warnings that a restore to this point in time would print'),
@@ -65,7 +67,7 @@ export const listedPinSchema = z.object({
   timeline: z.int(),
   revision: z.int(),
   full: z.string(),
-  time: z.string().describe('if pinned by time').optional(),
+  time: z.string().describe('present if the pin was created for a time').optional(),
   reason: z.string(),
   createdAt: z.string(),
   until: z.string().optional(),
@@ -96,7 +98,7 @@ export const gcPlanSchema = z.object({
         stage: z
           .string()
           .describe(
-            'mark: next apply marks it; waiting: marked, not due; remove: due; held: in use by a reader; refused: the store would not delete it',
+            'mark: the next `gc apply` marks the backup for deletion; waiting: marked, and still in the grace period; remove: due for deletion; held: a process is reading the backup; refused: the store refused to delete it',
           ),
         due: z.string().describe('for waiting and refused: the earliest time of deletion').optional(),
         heldBy: z.string().describe('for held: the process that is reading the backup').optional(),
@@ -114,7 +116,7 @@ export const gcAppliedSchema = z.object({
   marked: total.extend({ keys: z.array(z.string()) }).describe('marked by this run, to be deleted by a later run'),
   removed: total.extend({ keys: z.array(z.string()) }),
   waiting: total.describe('marked earlier, and still in the grace period'),
-  held: total.describe('due, but in use by a reader'),
+  held: total.describe('due for deletion, but kept because a process is reading them'),
   refused: z.array(z.object({ key: z.string(), problem: z.string() })),
   untried: z.int().describe('skipped because the store refused several deletions in a row'),
   pinnedMeanwhile: z.boolean().describe('true: a pin was made during the run; the next run does the rest'),

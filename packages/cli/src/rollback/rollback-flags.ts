@@ -23,7 +23,7 @@ export const rollbackFlags = {
       'before-delete-namespace',
       'timeline',
     ],
-    en: 'undo the newest change of one key or object; updates that changed only an object\'s `.status` are ignored',
+    en: "undo the newest change of one key or object; updates that changed only an object's `.status` are ignored",
     zh: '撤销单个 key 或对象的最近一次变更；仅 status 的更新不算变更',
   }),
   release: text({
@@ -60,7 +60,7 @@ export const rollbackFlags = {
     zh: '通过该 kubeconfig 的 API server 而非 etcd 读写；恢复的对象会获得新的 uid',
   }),
   generated: boolean({
-    en: 'include objects that controllers create (pods, endpoint slices, jobs of cron jobs), events and leases; they are also included if you select them with --kind or by key',
+    en: 'include objects that controllers create (pods, endpoint slices, jobs of cron jobs), events and leases; without this flag, they are included only if you select them with --kind or by key',
     zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
   }),
   leasedKeys: choice(['renew', 'leave-out'], {

@@ -66,7 +66,10 @@ export const statusSchema = z.object({
               watching: z.boolean(),
               waitsFor: z.string().optional(),
               timeline: z.int().optional(),
-              revision: z.int().describe('in NATS or already in the repository').optional(),
+              revision: z
+                .int()
+                .describe('the newest captured revision, whether it is in NATS or already uploaded')
+                .optional(),
               headRevision: z.int().optional(),
               seen: z.object({ revision: z.int(), at: z.string() }).describe('the last response from etcd').optional(),
               lagMs: z.number().optional(),
@@ -74,7 +77,12 @@ export const statusSchema = z.object({
               ttlsWaiting: z.int().describe('the lease TTLs that are not uploaded yet').optional(),
               etcd: z.record(z.string(), z.unknown()).optional(),
               written: z
-                .array(z.int().nullable().describe('in each of the last 24 hours; null: not watched'))
+                .array(
+                  z
+                    .int()
+                    .nullable()
+                    .describe('one count for each of the last 24 hours; null if etcd was not watched in that hour'),
+                )
                 .optional(),
               idle: z
                 .object({ revision: z.int(), until: z.string() })
@@ -98,7 +106,7 @@ export const statusSchema = z.object({
           clusterId: z.string().optional(),
           deltaKey: z.string().optional(),
         })
-        .describe('where the next delta begins')
+        .describe('the position at which the next delta (incremental backup) begins')
         .optional(),
       durable: z
         .object({
@@ -110,7 +118,7 @@ export const statusSchema = z.object({
         .optional(),
       events: z
         .object({ messages: z.int(), bytes: z.int(), lastSequence: z.int() })
-        .describe('the event stream; its last message always stays')
+        .describe('the NATS stream of captured changes; its newest message is always kept')
         .optional(),
       mirrors: z
         .array(
@@ -121,7 +129,7 @@ export const statusSchema = z.object({
             state: z.string().describe('copying, following or paused'),
             target: z.string(),
             timeline: z.int().optional(),
-            revision: z.int().describe('the target is complete up to here').optional(),
+            revision: z.int().describe('the target has every change up to this revision').optional(),
             behindRevisions: z.int().optional(),
             lagMs: z.number().optional(),
             delayMs: z.number().optional(),
@@ -153,10 +161,12 @@ export const statusSchema = z.object({
       etcd: z
         .object({
           alarms: z.array(z.object({ kind: z.string(), member: z.string() })),
-          databaseBytes: z.int().describe('of the largest member'),
+          databaseBytes: z.int().describe('the database size of the largest member'),
           quotaBytes: z.int().optional(),
           ...verdictResultSchema.shape,
-          notes: z.array(z.string()).describe('advice in full sentences; advice about alarms and space is not included'),
+          notes: z
+            .array(z.string())
+            .describe('advice in full sentences; advice about alarms and space is not included'),
         })
         .describe('present if this command queried the etcd members')
         .optional(),
@@ -165,11 +175,11 @@ export const statusSchema = z.object({
           .object({
             code: z.string(),
             message: z.string(),
-            of: z.string().describe('capture, or a kind of task'),
+            of: z.string().describe('what failed: `capture`, or a kind of task'),
             at: z.string(),
-            since: z.string().describe('the first of the consecutive failures').optional(),
+            since: z.string().describe('the time of the first of the consecutive failures').optional(),
             remedy: z.string(),
-            facts: z.record(z.string(), z.unknown()).describe('the values of the message').optional(),
+            facts: z.record(z.string(), z.unknown()).describe('the values that appear in the message').optional(),
             attempts: z.int().optional(),
           })
           .describe('unresolved failures, newest first'),
@@ -212,7 +222,9 @@ export const statusSchema = z.object({
                 now: z.record(z.string(), z.unknown().describe('the full snapshot after the loss')),
                 isOpen: z
                   .boolean()
-                  .describe('etcd restarted without the data that it had before the loss, so a restore needs --timeline')
+                  .describe(
+                    'etcd restarted without the data that it had before the loss, so a restore needs --timeline',
+                  )
                   .optional(),
                 pin: z
                   .string()

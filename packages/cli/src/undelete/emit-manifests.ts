@@ -45,7 +45,7 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
     zh: '不含旧 token，Kubernetes 会签发新 token',
   },
   'volume-retained': {
-    en: 'Printed with an extra manifest that binds their volume again. Remove that manifest before you apply the file a second time. Also remove it if the volume now belongs to another claim, or if the volume\'s disk is gone',
+    en: "Printed with an extra manifest that binds their volume again. Remove that manifest before you apply the file a second time. Also remove it if the volume now belongs to another claim, or if the volume's disk is gone",
     zh: '附带重新绑定其卷的清单；再次应用之前，或该卷已被其他 PVC 使用、磁盘已不存在时，请删除该清单',
   },
   'volume-deleted': {

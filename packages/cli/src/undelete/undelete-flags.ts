@@ -54,7 +54,7 @@ export const undeleteFlags = {
     zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
   }),
   generated: boolean({
-    en: 'include objects that controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; they are also included if you select them with --kind or by key',
+    en: 'include objects that controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; without this flag, they are included only if you select them with --kind or by key',
     zh: '同时恢复控制器会重新生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
   }),
   leasedKeys: choice(['renew', 'leave-out'], {
