@@ -116,7 +116,7 @@ function requireAbandoned(
       zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
     },
     remedy: {
-      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to `none`.${wait.en}`,
+      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to "none".${wait.en}`,
       zh: `若只需恢复，请加上 --role workstation；演练请使用单独的 --bucket，并加上 --offsite-bucket none。若本机要取代 ${host}，请加上 --overwrite，并用 --offsite-bucket 给出副本的位置或 none。${wait.zh}`,
     },
   });

@@ -93,7 +93,7 @@ export const mirrorCommand = defineCommand({
     },
     {
       command: 'etcd-ops mirror --delay 1h --to-endpoints https://10.1.0.1:2379',
-      en: 'keep the target an hour behind',
+      en: 'stay an hour behind',
       zh: '始终落后一小时',
     },
     {

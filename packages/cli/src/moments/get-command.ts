@@ -40,7 +40,7 @@ export const getCommand = defineCommand({
     },
     {
       command: 'etcd-ops get --prefix /config/ --keys-only --before-delete',
-      en: 'keys just before they were deleted',
+      en: 'the keys before their deletion',
       zh: '删除之前有哪些 key',
     },
     {

@@ -128,7 +128,7 @@ export const initFlags = {
     section: 'encryption',
     notInFile: true,
     conflicts: ['identity-file', 'recovery-key-file'],
-    en: 'key rotation: make the key in this file the recovery key, and give the daemon a new encryption key; run this on each host',
+    en: 'key rotation: make the key in this file the recovery key, and give the daemon a new encryption key; run it on each host',
     zh: '把该文件中的密钥设为恢复密钥，并为守护进程换用新密钥；需在每台主机上运行',
   }),
   controlPlaneFiles: optionalBoolean({

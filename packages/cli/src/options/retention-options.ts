@@ -90,7 +90,7 @@ export const retentionFlags = {
   garbageCollectionGrace: duration({
     ...fieldWithDefault('retention.graceMs'),
     section: 'retention',
-    en: 'grace period between marking a backup for deletion and deleting it; a restore that has read-only access to the store must finish within this time',
+    en: 'grace period between marking a backup for deletion and deleting it; a restore with read-only access must finish within this time',
     zh: '从标记到真正删除的间隔；无法写入存储的恢复任务须在此时间内完成',
   }),
 };

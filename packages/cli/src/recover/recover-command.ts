@@ -166,7 +166,7 @@ export const recoverCommand = defineCommand({
     },
     {
       command: 'etcd-ops recover cluster --from-file snapshot.db --ssh admin@cp1',
-      en: 'restore from a snapshot file',
+      en: 'from a snapshot file',
       zh: '从快照文件恢复',
     },
     {

@@ -141,7 +141,7 @@ export const recoverFlags = {
   stopped: list({
     section: 'member',
     value: 'members',
-    en: 'unreachable members whose hosts you know to be shut down; `quorum` also accepts old member URLs at which only a proxy still listens',
+    en: 'unreachable members whose hosts you know to be shut down; quorum: also old URLs at which only a proxy listens',
     zh: '没有响应、且已确认其主机停机的成员；quorum：也可给出只有代理在监听的旧 URL',
     notInFile: true,
   }),
@@ -155,7 +155,7 @@ export const recoverFlags = {
     section: 'member',
     value: 'paths',
     defaultText: { en: 'the directories at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
-    en: 'quorum: data directories of stopped members, or copies of them; they may be damaged. The directory with the newest data is used if that data is newer than the backups',
+    en: 'quorum: data directories of stopped members, or copies of them, even damaged ones; the newest is used if it is newer than the backups',
     zh: 'quorum：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
     notInFile: true,
   }),

@@ -50,7 +50,7 @@ export const restoreCommand = defineCommand({
     },
     {
       command: 'etcd-ops restore --from-file snapshot.db --data-dir restored',
-      en: 'restore a file from `etcdctl snapshot save`',
+      en: 'a file from `etcdctl snapshot save`',
       zh: '从 etcdctl snapshot save 的文件恢复',
     },
     {

@@ -113,7 +113,7 @@ export const restoreFlags = {
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'restore all members (1 to 7), each into its own directory; {name} in --data-dir stands for the member name, otherwise <data-dir>-<name> is used',
+    en: 'restore all members (1 to 7), into --data-dir with {name} replaced, or else <data-dir>-<name>',
     zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,

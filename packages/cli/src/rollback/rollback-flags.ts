@@ -23,7 +23,7 @@ export const rollbackFlags = {
       'before-delete-namespace',
       'timeline',
     ],
-    en: "undo the newest change of one key or object; updates that changed only an object's `.status` are ignored",
+    en: 'undo the newest change of one key or object, ignoring updates to only its .status',
     zh: '撤销单个 key 或对象的最近一次变更；仅 status 的更新不算变更',
   }),
   release: text({
