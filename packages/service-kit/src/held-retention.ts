@@ -157,8 +157,8 @@ function withoutDestination(held: HeldRetention): Hold {
 }
 
 /**
- * Returns whether the new policy sets a duration to less than a day, where the duration was longer or unset before. Snapshot counts are
- * ignored, because they have no unit that a user could get wrong.
+ * Returns whether the new policy shortens a retention period to less than a day. A period that was unset counts as unlimited. Snapshot
+ * counts are ignored, because they have no unit that a user could get wrong.
  */
 function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
   return (['keepWithinMs', 'pointInTimeWindowMs'] as const).some((key) => {

@@ -174,7 +174,7 @@ export function createContextMetrics(metrics: Metrics) {
     }),
     unreadable: metrics.gauge({
       name: 'clusters_unreadable',
-      help: 'Clusters whose configuration was written by a newer version. The last readable configuration stays in use.',
+      help: 'Number of clusters whose configuration was written by a newer version of etcd-ops. The most recent configuration that this version could read stays in use.',
       labels: {},
     }),
     clusters: metrics.gauge({ name: 'clusters', help: 'Clusters known to this process.', labels: {} }),

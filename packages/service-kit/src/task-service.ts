@@ -44,7 +44,7 @@ export function createTaskMetrics(metrics: Metrics) {
   return {
     total: metrics.counter({
       name: 'tasks_total',
-      help: 'Tasks by result. Failed tasks are retried, dead tasks were given up, and released tasks were returned to the queue without using an attempt.',
+      help: 'Number of tasks, by result. The result failed means that the task is retried, and dead means that it is not retried any more. The result released means that the task was returned to the queue, which does not count as an attempt.',
       labels: { kind: KINDS, result: RESULTS, cluster: 'cluster' },
       // Export zeros only for the kinds that this process handles.
       zeros: 'expected',
@@ -61,7 +61,7 @@ export function createTaskMetrics(metrics: Metrics) {
     }),
     waiting: metrics.gauge({
       name: 'tasks_waiting',
-      help: 'Tasks that this process has received but cannot start yet, by what they are waiting for.',
+      help: 'Number of tasks that this process has received but cannot start yet, by the reason for the wait.',
       labels: { kind: KINDS, reason: WAIT_REASONS },
     }),
     running: metrics.gauge({

@@ -237,7 +237,7 @@ export function createGcMetrics(metrics: Metrics) {
     }),
     pending: metrics.gauge({
       name: 'gc_pending',
-      help: 'Backups awaiting removal: newly marked, in their grace period, in use by a reader, or refused by the store.',
+      help: 'Number of expired backups that are not yet deleted. They were just marked for deletion, are in their grace period or are being read, or the store refused to delete them.',
       labels: { cluster: 'cluster', stage: STAGES },
     }),
     refused: metrics.counter({

@@ -13,7 +13,7 @@ export const garbageCollectorSettings = z.object({
     'How many copies to secondary stores run at the same time. Default: up to 8.',
   ),
   garbageCollectorOrphanGraceMs: integerSetting({ min: 60_000, max: 365 * 86_400_000, default: 86_400_000 }).describe(
-    'The age at which the parts of an unfinished upload are treated as abandoned and deleted.',
+    'The age at which an unfinished upload is considered abandoned. Its uploaded parts are then deleted.',
   ),
 });
 

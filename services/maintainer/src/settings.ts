@@ -8,7 +8,7 @@ export const maintainerSettings = z.object({
     'How many clusters are defragmented at the same time. The members of a cluster are always defragmented one at a time. Default: 1, or up to 4 if each cluster takes more than 30 s.',
   ),
   maintainerWitnessConcurrency: concurrencySetting(1_024).describe(
-    'How many clusters are asked for hashes (HashKV) at the same time. The default is high because these requests spend most of their time waiting for compactions. Default: up to 80.',
+    'How many clusters are asked for hashes (HashKV) at the same time. These requests spend most of their time waiting for etcd to compact, so many can run at once. Default: up to 80.',
   ),
   maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: DEFRAG_GAIN_MIN.percent }).describe(
     'A member is defragmented only if at least this share of its database file would be freed.',

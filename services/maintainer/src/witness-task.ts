@@ -46,7 +46,7 @@ export function createWitnessMetrics(metrics: Metrics) {
     }),
     disagreements: metrics.counter({
       name: 'witness_disagreements_total',
-      help: 'Times that members returned different hashes for the same revision, which means that their data differs.',
+      help: 'Number of times that etcd members returned different hashes for the same revision. Different hashes mean that the members have different data.',
       labels,
     }),
   };

@@ -67,7 +67,7 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
         },
         facts: { key: toPrefix },
         remedy: {
-          en: 'Give each mirror its own prefix with --to-prefix, or pass the name of the existing mirror in --mirror-name to continue that mirror.',
+          en: 'Give each mirror its own prefix with --to-prefix. To continue the existing mirror instead, pass its name in --mirror-name.',
           zh: '请用 --to-prefix 为每个镜像指定单独的前缀，或用 --mirror-name 继续那个镜像。',
         },
       });
@@ -98,7 +98,7 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
     },
     facts: { key: toPrefix },
     remedy: {
-      en: 'Give this mirror its own name with --mirror-name, or use the same prefixes as when the existing mirror first ran.',
+      en: 'Give this mirror its own name with --mirror-name, or use the prefixes with which the existing mirror was created.',
       zh: '请用 --mirror-name 为这个镜像指定单独的名称，或沿用首次运行时的前缀。',
     },
   });

@@ -47,7 +47,7 @@ function compactedTooSoon(revision: number, cause: unknown): EtcdOpsError {
     message: `The mirror could not copy the source. In each of ${COPIES_MAX} attempts, the source compacted the revision that was being copied. The last attempt was at revision ${revision}`,
     facts: { ofMirror: 'copy-compacted' },
     remedy:
-      'Compact the source less often until the first copy is done, or leave out --from-cluster to copy from a backup instead.',
+      'Compact the source cluster less often until the initial copy is complete, or leave out --from-cluster to copy from a backup instead.',
     cause,
   });
 }

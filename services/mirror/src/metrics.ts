@@ -82,7 +82,7 @@ function declare(metrics: Metrics) {
   });
   const delay = metrics.histogram({
     name: 'mirror_change_delay_seconds',
-    help: 'Time from the capture of a change to its transaction at the target.',
+    help: 'Time from capturing a change in the source cluster until the change is written to the target cluster.',
     labels: { cluster },
     buckets: LAG_BUCKETS,
   });
@@ -93,12 +93,12 @@ function declare(metrics: Metrics) {
   });
   const foreign = metrics.counter({
     name: 'mirror_foreign_writes_total',
-    help: 'Transactions of other clients in the mirrored range.',
+    help: 'Number of transactions in which clients other than the mirror wrote to the mirrored keys in the target cluster.',
     labels: { cluster },
   });
   const states = metrics.gauge({
     name: 'mirror_state',
-    help: '1 for the state that the mirror is currently in.',
+    help: '1 for the series whose label names the current state of the mirror.',
     labels: { cluster, state: STATES },
   });
   const differences = metrics.gauge({

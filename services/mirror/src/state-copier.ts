@@ -23,7 +23,8 @@ import { SkippedChanges } from './skipped-changes.ts';
 export class OrdersChanged extends EtcdOpsError {
   constructor() {
     super('MIRROR_RANGE_OCCUPIED', {
-      message: 'Another process is running the same mirror, or has changed its state with a command such as pause',
+      message:
+        "Another process is running the same mirror, or has changed the mirror's state with a command such as pause",
       remedy: {
         en: 'See `etcd-ops mirror status`. Let only one process run each mirror. When you start the mirror again, it continues where it stopped.',
         zh: '请查看 `etcd-ops mirror status`。每个镜像只应由一个进程运行；下次运行会从这里继续。',
@@ -128,7 +129,7 @@ export class StateCopier {
       },
       facts: { key: keyText(this.#options.mapping.toPrefix) },
       remedy: {
-        en: 'Check that --bucket and --cluster-name, or --endpoints, name the right source. To mirror a second source, give this mirror a name and a prefix of its own. With --from-cluster, add --replace if the source was restored.',
+        en: 'Check that --bucket and --cluster-name, or --endpoints, name the right source. To mirror a second source, give this mirror a name and a prefix of its own. If you use --from-cluster and the source cluster was restored, add --replace.',
         zh: '请检查 --bucket 与 --cluster-name，或 --endpoints；也可为此镜像指定单独的名称与前缀。使用 --from-cluster 且源做过恢复时，请加上 --replace。',
       },
     });

@@ -6,7 +6,7 @@ import { z } from 'zod';
  * The shared description of the settings that list service accounts. Settings with the same description share a line in docs/SETTINGS.md.
  */
 const READERS =
-  "The service accounts in the operator's namespace that may read each kind of Secret: etcd credentials, store credentials, and private keys or credentials for writing to etcd.";
+  "The service accounts in the operator's namespace that may read each of three kinds of Secret. The first kind holds etcd credentials, and the second holds store credentials. The third holds private keys, or credentials for writing to etcd.";
 
 /** The operator's own settings. */
 export const operatorSettings = z.object({
@@ -23,7 +23,7 @@ export const operatorSettings = z.object({
   operatorPreset: z
     .enum(PRESET_NAMES)
     .default('none')
-    .describe('The retention policy of new repositories whose EtcdBackup sets none.'),
+    .describe('The retention policy for a new repository, if its EtcdBackup does not specify a policy.'),
   operatorImage: z.string().min(1).describe('The image of the Jobs that restore a StatefulSet.'),
   operatorUrl: z
     .url({ protocol: /^https$/ })
@@ -32,18 +32,18 @@ export const operatorSettings = z.object({
     'The port on which the operator serves backups to restore Jobs, at the address of ETCD_OPS_HTTP_HOST.',
   ),
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
-    'The maximum size in bytes of the backlog in NATS for each EtcdBackup. JetStream reserves this space.',
+    'The maximum size in bytes of the changes that wait in NATS to be uploaded, for each EtcdBackup. JetStream reserves this space.',
   ),
   // The limit is a setting, because a pod cannot see the size limit of its emptyDir, and the kubelet evicts a pod that exceeds it. The
   // manifests of version 0.5 allow 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
-    'The size of the largest full snapshot that the operator unpacks in TMPDIR to check the etcd passwords in a backup before a restore.',
+    'Before a restore, the operator unpacks the full snapshot in TMPDIR to check the etcd passwords in the backup. This setting is the maximum size of a snapshot that is unpacked for that check.',
   ),
   operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
     'The duration of the Lease for leader election. Another replica takes over if the leader has not renewed the Lease for this long.',
   ),
   operatorStatusPeriodMs: integerSetting({ min: 100, max: 3_600_000, default: 15_000 }).describe(
-    'The minimum time between two updates of the numbers in the status of an EtcdBackup. Changed conditions are written without this delay.',
+    'The minimum time between two updates of the numeric values, such as revisions, in the status of an EtcdBackup. Changed conditions are written without this delay.',
   ),
 });
 

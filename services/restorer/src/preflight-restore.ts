@@ -125,7 +125,7 @@ export async function preflightRestore(
       task,
       warnings: [
         ...warnings,
-        `The restore plan could not be fully checked, so the job may still be refused. ${failureOf(error).message}`,
+        `The restore could not be fully checked in advance, so the job may still be refused. ${failureOf(error).message}`,
       ],
     };
   } finally {

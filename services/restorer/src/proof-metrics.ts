@@ -13,7 +13,7 @@ export function createProofMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const reports = metrics.counter({
     name: 'verify_reports_total',
-    help: 'Verifications, by verdict. The verdict partial means that there are gaps or that this restorer cannot read some data, and failed means that a comparison found a mismatch.',
+    help: 'Number of backup verifications, by verdict. The verdict partial means that the backups have gaps, or that this restorer cannot read some of them. The verdict failed means that a comparison found a mismatch.',
     labels: { ...labels, verdict: VERDICTS },
   });
   const verifiedAt = metrics.gauge({
@@ -43,7 +43,7 @@ export function createProofMetrics(metrics: Metrics) {
   });
   const recoverySeconds = metrics.gauge({
     name: 'chain_recovery_seconds',
-    help: 'Time from the start of the newest test restore until an etcd that was started on it accepted a write, or 0 if no write was accepted.',
+    help: 'Recovery time in the newest test restore: from its start until etcd, running on the restored data, accepted a write. The value is 0 if no write was accepted.',
     labels,
   });
   const merged = metrics.counter({ name: 'merged_deltas_total', help: 'Merged deltas created.', labels });

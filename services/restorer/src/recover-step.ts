@@ -62,7 +62,7 @@ export function recoverStep(
     `Next: run the command from the field steps on ${hostname()}, ${place}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
     // The bump must cover all writes up to the time of the recovery, so it cannot be calculated in advance (see `planSafeBump`).
-    'The command calculates its own revision bump when it runs, and prints the result.',
+    'When the command runs, it calculates how far to bump the revision, and prints the result.',
     'To preview the recovery, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
   ];

@@ -115,7 +115,7 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
   if (startFiles !== undefined) {
     const place = startDataDir ?? 'the same path as on this host (set "startDataDir" to change it)';
     steps.push(
-      `The start files expect the data at ${place}. If a host keeps its existing etcd settings, it needs only the directory named member.`,
+      `The start files expect the data at ${place}. If you start etcd with its existing settings instead, copy only the directory named member to the host.`,
     );
   }
   steps.push(

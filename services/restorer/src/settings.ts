@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 /** The shared description of the concurrency settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
-  'Maximum number of restores, of verifications and of merges that run at the same time. Each verification may need temporary disk space for a test restore. For the defaults, see docs/operations/scheduling.md.';
+  'Maximum number of tasks that run at the same time. The limit applies separately to restores, verifications and merges. Each verification may need temporary disk space for a test restore. For the defaults, see docs/operations/scheduling.md.';
 
 /** The restorer's own settings. */
 export const restorerSettings = z.object({
@@ -17,20 +17,20 @@ export const restorerSettings = z.object({
     .max(100_000)
     .default(0)
     .describe(
-      'Restored files are deleted after this many hours, unless an etcd has been started on them. The setting applies only to restores that were made while it was set. With 0, nothing is deleted.',
+      'Restored files are deleted after this many hours, unless an etcd has been started on them. Restores that were made without this setting are not deleted. With 0, nothing is deleted.',
     ),
   restoreShell: z
     .string()
     .max(400)
     .optional()
     .describe(
-      'The prefix for suggested commands that need access to the restored files, such as `docker compose exec -T restorer`. Under Compose, it is derived from `ETCD_OPS_COMMAND_PREFIX`.',
+      'Some replies suggest commands that need access to the restored files. This text is put in front of those commands, for example `docker compose exec -T restorer`. Under Compose, the default is derived from `ETCD_OPS_COMMAND_PREFIX`.',
     ),
   restoreHostsWithoutSsh: listSetting().describe(
-    'Hosts of etcd members that cannot be reached with SSH, such as containers. The reply to a restore of their cluster has no `summary.steps`.',
+    'The etcd hosts that cannot be reached with SSH, such as containers. If a cluster has a member on one of these hosts, the reply to a restore request omits `summary.steps`.',
   ),
   identityFile: listSetting().describe(
-    'Key files for decrypting backups. They are read again for each task. Without them, encrypted backups can be listed but not read.',
+    'Key files for decrypting backups. The files are read again for each task. Without key files, encrypted backups can be listed but not read.',
   ),
   identityCommand: z
     .string()
@@ -38,7 +38,7 @@ export const restorerSettings = z.object({
     .max(4096)
     .optional()
     .describe(
-      'A program, with its arguments, that prints decryption keys. It runs without a shell when a key is first needed, and runs again only after a failure.',
+      'A program, with its arguments, that prints decryption keys. The program is run directly, without a shell, the first time that a key is needed. It is run again only after a failure.',
     ),
   restoreConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   restoreAttemptsMax: integerSetting({ min: 1, max: 100, default: 3 }).describe(
@@ -50,7 +50,7 @@ export const restorerSettings = z.object({
     .max(200)
     .default('any')
     .describe(
-      'The pool (a named queue of restores) from which this restorer takes requests. With `any`, the restorer runs the requests that specify no pool.',
+      'The pool (a named queue of restores) from which this restorer takes requests. With the value `any`, the restorer runs the requests that do not name a pool.',
     ),
   verifyConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   mergeConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
@@ -58,10 +58,10 @@ export const restorerSettings = z.object({
     'Time without a heartbeat after which a task is reassigned to another restorer.',
   ),
   readConcurrencyMax: concurrencySetting(64, { min: 0 }).describe(
-    'Maximum number of points in time that are opened at the same time for `get`, `history`, `diff` and `usage` over NATS. With 0, these requests are refused. The default is 8, of which at most 3 may be larger than 16 MiB.',
+    'To answer `get`, `history`, `diff` and `usage` over NATS, the restorer opens the backup of a point in time. This setting limits how many backups are opened at once. With 0, these requests are refused. The default is 8, of which at most 3 may be larger than 16 MiB.',
   ),
   readCacheBytesMax: integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 4_000_000_000 }).describe(
-    "Maximum size of the cache of opened points in time. The cache is in the temporary directory, and only the restorer's user can read it.",
+    "Maximum size of the cache of backups that were opened for reading. The cache is in the temporary directory, and only the restorer's user can read it.",
   ),
   undeleteAuthDir: z
     .string()
@@ -69,7 +69,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The directory with the etcd credentials for reading and changing running clusters. They are used by the console, and by `undelete` and `rollback` over NATS. If it is not set, such requests are refused. docs/operations/undelete.md explains who can use the credentials.',
+      'The directory with the etcd credentials for reading and changing running clusters. The credentials are used for the console, and for `undelete` and `rollback` over NATS. If no directory is set, the restorer refuses all requests that need a running cluster. docs/operations/undelete.md explains who can use the credentials.',
     ),
   proofEtcd: z
     .string()
@@ -77,7 +77,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The etcd binary that is started on each test restore, as with `verify --boot`. The default is the installed etcd, if there is one. With `none`, no etcd is started.',
+      'The etcd binary that is started on the restored data of each test restore, as with `verify --boot`. The default is the installed etcd, if there is one. With `none`, no etcd is started.',
     ),
   proofCommand: z
     .string()
@@ -85,7 +85,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'Your own command that checks the etcd of a test restore, as with `verify --then`. Its timeout is 30 minutes, and its output is discarded.',
+      'A command of your own that checks the restored etcd during a test restore, as with `verify --then`. The command times out after 30 minutes, and its output is discarded.',
     ),
   scratchDir: z
     .string()
@@ -93,7 +93,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The temporary directory for test restores and for merging deltas. The default is the spool directory. It is emptied after each task.',
+      'The temporary directory for test restores and for merging deltas. The default is the spool directory. The temporary files are deleted after each task.',
     ),
 });
 

@@ -23,7 +23,7 @@ export async function findSharedTargets(task: RestoreTask, { ops, clock }: Servi
       return shared === undefined
         ? []
         : [
-            `The job ${other.id} also restores into ${shared}. If both jobs use the same disk, only one can succeed, so follow both jobs or cancel one of them.`,
+            `The job ${other.id} also restores into ${shared}. If both jobs use the same disk, only one can succeed. Check the results of both jobs, or cancel one of them.`,
           ];
     });
 }

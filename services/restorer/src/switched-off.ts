@@ -9,7 +9,7 @@ const ALLOW_READS = {
   zh: '请从某个 restorer 的设置中去掉 ETCD_OPS_READ_CONCURRENCY_MAX=0。',
 };
 const ALLOW_WRITES = {
-  en: 'Give a restorer credentials for etcd in the directory ETCD_OPS_UNDELETE_AUTH_DIR (docs/operations/undelete.md). Under Compose, put the credentials into keys/writers, and set ETCD_OPS_CONSOLE_WRITES=yes in .env.',
+  en: 'On a host that runs the restorer service, put the etcd credentials into the directory that ETCD_OPS_UNDELETE_AUTH_DIR names (docs/operations/undelete.md). Under Compose, put the credentials into keys/writers, and set ETCD_OPS_CONSOLE_WRITES=yes in .env.',
   zh: '请用 ETCD_OPS_UNDELETE_AUTH_DIR 为某个 restorer 提供 etcd 的凭证（docs/zh/operations/undelete.md）。使用 Compose 时，请把凭证放入 keys/writers，并在 .env 中设置 ETCD_OPS_CONSOLE_WRITES=yes。',
 };
 

@@ -39,7 +39,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
     ...chainMetrics(metrics),
     problem: metrics.gauge({
       name: 'problem',
-      help: '1 for each problem that `status` shows. A problem of a whole daemon or fleet has no cluster.',
+      help: '1 for each problem that `status` shows. If a problem concerns a whole daemon or fleet, its series names no cluster.',
       labels: { ...labels, id: PROBLEM_IDS, severity: ['critical', 'warning'] },
       zeros: 'expected',
     }),
@@ -77,7 +77,7 @@ function historyMetrics(metrics: Metrics) {
   const gauges = {
     success: metrics.gauge({
       name: 'last_success_timestamp_seconds',
-      help: 'Time of the last successful task that changed something.',
+      help: 'Time of the most recent successful task, not counting tasks that had nothing to do.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
       zeros: 'expected',
     }),
@@ -106,24 +106,24 @@ function historyMetrics(metrics: Metrics) {
     }),
     started: metrics.gauge({
       name: 'last_start_timestamp_seconds',
-      help: 'Time at which capture last started anew, by cause. gap: revisions were lost. fork: the cluster was restored or replaced.',
+      help: 'Time at which the capture of changes most recently had to start over, by cause. The cause gap means that revisions were lost. The cause fork means that the cluster was restored or replaced.',
       labels: { ...labels, cause: START_CAUSES },
       zeros: 'expected',
     }),
     restored: metrics.gauge({
       name: 'timeline_restored',
-      help: '1 if the cluster of the newest timeline was restored from a snapshot, which explains its diverged history.',
+      help: '1 if the newest backup history (timeline) began because the cluster was restored from a snapshot.',
       labels,
       zeros: 'expected',
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
-      help: 'Time of the last full snapshot that found most keys missing, or a different cluster; 0 once a later full snapshot shows the recovery.',
+      help: 'Time of the most recent full snapshot that showed a data loss: most keys were missing, or etcd was a different cluster. The value returns to 0 when a later full snapshot shows that the data is back.',
       labels: { ...labels, what: LOSSES },
     }),
     deletion: metrics.gauge({
       name: 'last_deletion_alarm_timestamp_seconds',
-      help: 'Time of the last alarm for the deletion of a namespace, a CRD (definition), or a large share of a prefix or kind (keys).',
+      help: 'Time of the most recent deletion alarm, by what was deleted: a namespace, a CRD (definition), or a large share of the keys under one prefix or of one Kubernetes kind (keys).',
       labels: { ...labels, what: ALARM_SUBJECTS },
     }),
     keys: metrics.gauge({
@@ -134,7 +134,7 @@ function historyMetrics(metrics: Metrics) {
     }),
     proof: metrics.gauge({
       name: 'last_proof_timestamp_seconds',
-      help: 'Time of the last test restore of a chain, by verdict.',
+      help: 'Time of the most recent test restore of a full snapshot and its deltas, by verdict.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
       zeros: 'expected',
     }),
@@ -160,7 +160,7 @@ function chainMetrics(metrics: Metrics) {
   return {
     chainDeltas: metrics.gauge({
       name: 'chain_deltas',
-      help: 'Deltas since the newest full snapshot, not counting merges.',
+      help: 'Number of deltas since the newest full snapshot. Deltas that were created by merging other deltas are not counted.',
       labels,
     }),
     chainPlainBytes: metrics.gauge({

@@ -25,7 +25,7 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
  * The shared description of the settings that limit a chain's length. Settings with the same description share a line in docs/SETTINGS.md.
  */
 const CHAIN =
-  "A new full snapshot is requested once the deltas since the last one exceed both this many uncompressed bytes and this percentage of the snapshot's size.";
+  'Two limits for the uncompressed size of the deltas since the newest full snapshot: a number of bytes, and a percentage of the size of that snapshot. When the deltas exceed both limits, a new full snapshot is requested.';
 
 /**
  * The scheduler's settings, which should be the same on all schedulers of a fleet. Schedules, time zones and periods are in each cluster's
@@ -33,7 +33,7 @@ const CHAIN =
  */
 export const schedulerSettings = z.object({
   schedulerJitterMsMax: integerSetting({ min: 0, max: 3_600_000, default: 60_000 }).describe(
-    'The maximum delay (jitter) after the scheduled time of full snapshots, garbage collections and defragmentations. Each cluster gets a different delay, which spreads the load of a fleet.',
+    'Full snapshots, garbage collections and defragmentations start up to this long after their scheduled time (jitter). Each cluster gets a different delay, which spreads the load of a fleet.',
   ),
   schedulerChainBytesMin: integerSetting({ min: 1, max: Number.MAX_SAFE_INTEGER, default: 256 * MIB }).describe(CHAIN),
   schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 100 }).describe(CHAIN),
@@ -41,7 +41,7 @@ export const schedulerSettings = z.object({
     'How often garbage collection runs when there is no new full snapshot, and how often deltas are merged when there is no new delta.',
   ),
   schedulerBytesCheckMs: integerSetting({ min: 100, max: 60_000, default: 1_000 }).describe(
-    "How often the scheduler checks whether a cluster's backlog is large enough to upload a delta before the delta period ends.",
+    'How often the scheduler checks the size of the changes that a cluster has waiting for upload. If they are large enough, a delta is uploaded early, before the delta period ends.',
   ),
   schedulerNotifications: jsonSetting(notificationsSchema).describe(
     'Where notifications go, as JSON: `{"webhook":{"urlFile":"/run/secrets/hook"}}`.',

@@ -105,7 +105,7 @@ export function forked(cluster: string, anchor: HistoryAnchor, evidence: string)
   return new EtcdOpsError('CLUSTER_FORKED', {
     message: `The history of ${cluster} has diverged from its backups, and does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}: ${evidence}. The full snapshot was not uploaded`,
     remedy: {
-      en: 'No action is needed. The watcher starts a new timeline and requests a new full snapshot.',
+      en: 'No action is needed. The watcher starts a new backup history (timeline) and requests a new full snapshot.',
       zh: '无需任何操作。watcher 会开始新的时间线，并请求新的全量备份。',
     },
   });

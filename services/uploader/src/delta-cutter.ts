@@ -166,8 +166,8 @@ class DeltaCutter {
   }
 
   /**
-   * Creates objects for lease records that were not followed by any rows. The records of one NATS message are never split across two
-   * objects.
+   * Creates files for the pending lease updates that no key change has followed. The updates from one NATS message are never split across
+   * two files.
    */
   *closeLeases(): Generator<CutStep> {
     const waiting = this.#leases.splice(0);

@@ -20,7 +20,7 @@ export function createUploaderMetrics(metrics: Metrics) {
     }),
     leaseRecords: metrics.counter({
       name: 'uploader_lease_records_total',
-      help: 'Lease records that were uploaded separately from deltas.',
+      help: 'Number of records of lease TTLs that were uploaded separately, and not as part of a delta.',
       labels,
     }),
     fulls: metrics.counter({ name: 'uploader_fulls_total', help: 'Full snapshots uploaded.', labels }),

@@ -5,7 +5,7 @@ const MIB = 1024 * 1024;
 
 /** The shared description of the concurrency settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const AT_A_TIME =
-  'Maximum number of delta uploads, and of full snapshots, that run at the same time. For the defaults, see docs/operations/scheduling.md.';
+  'Maximum number of uploads that run at the same time. The limit applies separately to deltas and to full snapshots. For the defaults, see docs/operations/scheduling.md.';
 
 /** Settings specific to the uploader. */
 export const uploaderSettings = z.object({

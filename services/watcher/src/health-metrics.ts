@@ -81,7 +81,7 @@ function declare(metrics: Metrics) {
   return {
     assessed: metrics.gauge({
       name: 'cluster_assessed',
-      help: '1 if the last status check of the members showed whether the cluster has a leader. Values that are unknown have no series.',
+      help: '1 if the most recent check of the etcd members could determine whether the cluster has a leader. A health metric whose value is unknown is not exported.',
       labels,
       zeros,
     }),

@@ -82,7 +82,7 @@ function captureCounters(metrics: Metrics) {
     }),
     starts: metrics.counter({
       name: 'watcher_starts_total',
-      help: 'Number of times that capture recorded a new starting revision, by cause.',
+      help: 'Number of times that the watcher began capturing changes from a new starting revision, by cause.',
       labels: { cluster: 'cluster', cause: ['first', 'fork', 'gap', 'resume', 'caught-up'] },
       zeros,
     }),
@@ -94,7 +94,7 @@ function captureCounters(metrics: Metrics) {
     }),
     acknowledgedSeconds: metrics.histogram({
       name: 'watcher_acknowledged_seconds',
-      help: 'Time from receiving the oldest change in a message until NATS acknowledged the message.',
+      help: 'Time from when the watcher received a change until NATS acknowledged it, measured for the oldest change in each NATS message.',
       labels,
       buckets: [0.001, 0.002, 0.005, 0.01, 0.02, 0.03, 0.04, 0.05, 0.075, 0.1, 0.2, 0.5, 1, 5, 30],
     }),

@@ -132,7 +132,7 @@ export function renderServer(options: ServerOptions): string {
     ...(monitorListen === undefined ? [] : [`http: ${JSON.stringify(monitorListen)}`]),
     '# Maximum size of an event; larger ones are split into several messages.',
     'max_payload: 1MB',
-    '# A client that stops responding is detected within half a minute, so that its requests go to others.',
+    '# A client that stops responding is detected within half a minute, so that other clients receive its requests.',
     'ping_interval: "10s"',
     'ping_max: 3',
     `jetstream { store_dir: ${JSON.stringify(storeDir)}${limit} }`,

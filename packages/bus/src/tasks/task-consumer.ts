@@ -76,7 +76,7 @@ async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptio
     await freeUnreadableTasks(bus);
   } catch (cause) {
     if (!(cause instanceof NatsError && cause.isPermissionError())) throw cause;
-    const message = `${TASKS_STREAM} holds tasks that NATS can no longer read; the unreadable tasks block new ${kind} tasks for their clusters`;
+    const message = `${TASKS_STREAM} holds tasks that NATS can no longer read. These unreadable tasks block new ${kind} tasks for their clusters`;
     const remedy = {
       en: `Run \`nats stream purge ${TASKS_STREAM}\` as the operator user of the NATS account. Scheduled tasks are queued again automatically.`,
       zh: `请以该账户的 operator 身份执行 \`nats stream purge ${TASKS_STREAM}\`。定时任务会自动重新派发。`,

@@ -461,9 +461,9 @@ export class TaskRunner<K extends Task['kind']> {
 }
 
 /**
- * Retries a NATS operation until it succeeds, as long as there is a connection. Retrying is better than returning the task to the queue,
- * which would count as an attempt, because the usual cause is a short leader election in NATS. Without a connection, the queue redelivers
- * the task to another worker.
+ * Retries a NATS operation until it succeeds, as long as there is a connection. Such an operation usually fails only because of a short
+ * leader election in NATS. Returning the task to the queue instead would use up one of its attempts. Without a connection, the queue
+ * redelivers the task to another worker.
  * @throws the last error
  */
 async function whileConnected<T>(

@@ -204,7 +204,7 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {
-      en: `${name} is defined in a file, or by the flags of its daemon. Make the same change in that file or those flags. Otherwise the next \`apply\` of the file or the next start of the daemon will overwrite this change`,
+      en: `${name} is defined in a file, or by the flags of its daemon. Make the same change in that file or those flags. Otherwise your change will be lost when the file is next applied, or when the daemon restarts`,
       zh: `${name} 来自配置文件或其守护进程的参数：请同时在那里修改，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
     },
   ];

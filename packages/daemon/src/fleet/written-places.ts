@@ -46,7 +46,7 @@ function parseStoreLocation(
   const intended = known === undefined ? intendedBucket(text, settings) : undefined;
   if (intended !== undefined) {
     throw new ValueError({
-      en: `${text} names a local folder, but the other settings are those of a remote store; write ${intended}.`,
+      en: `${text} names a local folder, but the other store settings apply only to a remote store; write ${intended}.`,
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
   }

@@ -311,7 +311,7 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
       zh: `未创建全量备份：本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
     },
     remedy: {
-      en: "To back up the cluster at the endpoints of this command, give that cluster its own repository with --cluster-name. To back up the daemon's cluster, omit --endpoints.",
+      en: "To back up the cluster whose endpoints you specified, give it a different name with --cluster-name. To back up the daemon's cluster, omit --endpoints.",
       zh: '要备份这些 endpoints 上的集群，请用 --cluster-name 指定单独的仓库；要备份另一个集群，请去掉 --endpoints。',
     },
   });

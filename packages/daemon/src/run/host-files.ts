@@ -240,7 +240,7 @@ async function ownRecipients(
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: ofBackup.includes(shared)
       ? {
-          en: `--files-recipients: ${shared}... is also a recipient of the etcd backups, so the services that restore backups may have its private key`,
+          en: `--files-recipients: ${shared}... is also a recipient of the etcd backups, so the services that restore backups may have the matching private key`,
           zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,
         }
       : {

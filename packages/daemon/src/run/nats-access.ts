@@ -31,7 +31,7 @@ export function natsAccess(options: NatsOptions): NatsAccess | undefined {
         zh: '给出了 NATS 的凭证，但 --nats 没有指明服务器',
       },
       remedy: {
-        en: 'Add --nats nats://host:4222, or omit the credentials. The private NATS server that etcd-ops starts by itself needs no credentials.',
+        en: 'Add --nats nats://host:4222, or omit the credentials. Without --nats, etcd-ops starts its own private NATS server, which needs no credentials.',
         zh: '请加上 --nats nats://host:4222，或去掉凭证：私有服务器不需要它们。',
       },
     });

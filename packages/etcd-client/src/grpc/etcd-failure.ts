@@ -84,7 +84,7 @@ function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
     return { en: 'Check the user name and the password.', zh: '请检查用户名及其密码。' };
   }
   return {
-    en: `Check the user name, and the password in ${passwordFile}. A changed file is picked up without a restart.`,
+    en: `Check the user name, and the password in ${passwordFile}. If you change the file, etcd-ops reads it again without a restart.`,
     zh: `请检查用户名，以及 ${passwordFile} 中的密码；文件更新后无需重启。`,
   };
 }

@@ -154,7 +154,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
         zh: `无法读取 TLS 文件 ${path}：${reason.zh}`,
       },
       remedy: {
-        en: `Check the path, and that the user ${process.getuid?.()} has permission to read the file and to access its parent directories.`,
+        en: `Check the path. Also check that the user ${process.getuid?.()} has permission to read the file and to access its parent directories.`,
         zh: `请检查路径，并确认用户 ${process.getuid?.()} 可以读取该文件并进入其所在目录。`,
       },
       facts: { path },

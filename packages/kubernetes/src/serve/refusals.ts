@@ -59,6 +59,6 @@ export function unknownPath(): StatusError {
 }
 
 export const NO_RIGHTS: LocalizedText = {
-  en: 'RBAC is not evaluated for a past state, so --as cannot show what a user was allowed to do. To see the permissions at that time, run kubectl get rolebindings,clusterrolebindings -A -o wide, and describe their roles',
+  en: 'RBAC is not evaluated for a past state, so --as cannot show what a user was allowed to do. To see the permissions at that time, run kubectl get rolebindings,clusterrolebindings -A -o wide, and then run kubectl describe on the listed roles',
   zh: '过去的时间点不评估 RBAC，因此 --as 无法说明某个用户当时能做什么。要查看当时的权限，请运行 kubectl get rolebindings,clusterrolebindings -A -o wide，再查看其中的角色',
 };

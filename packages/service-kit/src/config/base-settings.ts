@@ -10,9 +10,10 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 /** A description that several settings share. Settings with the same description get a single line in docs/SETTINGS.md. */
 const SIGN_IN =
   'Credentials for NATS. Use one of these: a token file, a user name with a password file, a credentials file (`.creds`), or a file with an nkey seed.';
-const SIGN_IN_OPS = 'Credentials for the OPS account of NATS, in the same forms as for the main account.';
+const SIGN_IN_OPS =
+  'Credentials for the NATS account named OPS, which carries requests from users. The same kinds of credentials are accepted as for the main NATS account.';
 const POD_LIMITS =
-  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these disk limits or the memory limit of its container.";
+  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these disk limits. It then also rejects work that would exceed the memory limit of its container.";
 const CERTIFICATES =
   'PEM files for TLS connections to NATS: the CA of the servers, the client certificate, and its private key.';
 
@@ -37,7 +38,7 @@ export const baseSettings = z.object({
     .string()
     .optional()
     .describe(
-      'The address of NATS for the OPS account, which carries requests from users. If no OPS setting is given, the main account is used for those requests too.',
+      'The address of the NATS server for the account named OPS. That account carries requests from users. If none of the settings for the OPS account is given, those requests use the main NATS account.',
     ),
   natsOpsTokenFile: z.string().optional().describe(SIGN_IN_OPS),
   natsOpsUser: z.string().optional().describe(SIGN_IN_OPS),
@@ -55,7 +56,7 @@ export const baseSettings = z.object({
     .enum(METRICS_COMPAT)
     .default('off')
     .describe(
-      "Also serves the metrics under the names of the Go etcd-ops (`seed`), or of gardener's etcd-backup-restore (`gardener`).",
+      "Serves the metrics a second time, under the metric names of the Go version of etcd-ops (`seed`), or of gardener's etcd-backup-restore (`gardener`).",
     ),
   logLevel: z.enum(LOG_LEVELS).default('info').describe('The lowest level that is logged.'),
   logFormat: z
@@ -79,7 +80,7 @@ export const baseSettings = z.object({
     .string()
     .optional()
     .describe(
-      'The directory in which the service keeps file copies of the Kubernetes Secrets that cluster configurations refer to. It should be on an in-memory file system. If no directory is set, no Secrets are read.',
+      'Cluster configurations can refer to Kubernetes Secrets. The service copies those Secrets into files in this directory. The directory should be on an in-memory file system. If no directory is set, no Secrets are read.',
     ),
   secretsRefreshMs: integerSetting({ min: 100, max: 3_600_000, default: 10_000 }).describe(
     'How often the service rereads the Kubernetes Secrets that cluster configurations refer to. At most ten Secrets are read per second.',

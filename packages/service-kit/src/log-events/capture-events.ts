@@ -10,7 +10,7 @@ export const CAPTURE_EVENTS = {
   'stepped-down': [
     'warn',
     'The majority cannot be reached from here; leaving the backups to another daemon',
-    'If a daemon runs with `--standby` on the host of a member of the majority, that daemon becomes the active daemon.',
+    'A daemon that runs with `--standby` takes over the backups, if its host runs one of the etcd members in the majority.',
   ],
   'history-begun': [
     'info',
@@ -23,7 +23,7 @@ export const CAPTURE_EVENTS = {
   'capture-behind': [
     'warn',
     'Capture is far behind; catching up with a full snapshot',
-    'No changes are lost, but the revisions that are taken from the full snapshot get less precise timestamps.',
+    'No changes are lost. The missed revisions are read from the full snapshot, so their recorded times are less precise.',
   ],
   'capture-caught-up': ['info', 'Capture caught up with a full snapshot'],
   'capture-gap': [
@@ -34,12 +34,12 @@ export const CAPTURE_EVENTS = {
   'capture-forked': [
     'warn',
     'The cluster forked',
-    "The cluster's history has diverged from the backups, because the cluster was restored or replaced. A new timeline begins.",
+    "The cluster's history has diverged from the backups, because the cluster was restored or replaced. The backups continue as a new history (timeline).",
   ],
   'repository-in-use': [
     'error',
     'The cluster is not backed up: another daemon uses its repository',
-    'The error names both clusters. Give the second cluster its own `--cluster-name`.',
+    'The error names both clusters. Give the cluster that is not being backed up a different `--cluster-name`.',
     'two-clusters-one-repository',
   ],
   'repository-gone': [
@@ -52,7 +52,7 @@ export const CAPTURE_EVENTS = {
   'writer-record-refused': [
     'warn',
     'Could not store the writer record',
-    'Backups continue, but a second cluster that uses the same name would not be detected.',
+    'Backups continue. But if another cluster were backed up to this store under the same name, etcd-ops would not detect the conflict.',
   ],
   'writer-record-late': ['debug', 'Could not renew the writer record'],
   'fence-not-reviewed': ['debug', 'Could not review the fence'],
@@ -77,7 +77,7 @@ export const CAPTURE_EVENTS = {
   'watch-compacted': [
     'warn',
     'A compaction overtook the backlog; restarting capture',
-    'etcd compacted revisions that the watch had not delivered yet. When capture restarts, it determines how many changes were lost.',
+    'etcd compacted revisions that the watch had not delivered yet. When the watcher reconnects, it determines how many changes were lost.',
   ],
   'watch-broken': [
     'warn',
@@ -88,12 +88,12 @@ export const CAPTURE_EVENTS = {
   'watch-spared': [
     'warn',
     'Watch cancelled to reduce load on etcd; capture restarts and catches up',
-    'The watch was paused for a long time, or fell far behind. The field `reason` says which of the two happened.',
+    'The watch on etcd was paused for a long time, or fell far behind. The field `reason` says which of the two happened.',
   ],
   'stream-full': [
     'warn',
     'The event stream is full: capture waits until deltas are stored',
-    'Check why the uploaders are not uploading deltas.',
+    'Check why the uploader services are not uploading deltas (incremental backups).',
   ],
   'members-unseen': ['debug', 'Could not read the state of the members'],
   'facts-unseen': ['debug', 'Could not read the compact revision and size of the member'],
@@ -115,7 +115,7 @@ export const CAPTURE_EVENTS = {
   'full-request-failed': [
     'error',
     'Could not request a full snapshot',
-    'After the first start, a gap or a diverged history, new changes cannot be restored until a full snapshot is taken. The request is retried.',
+    'A full snapshot is needed when backups first begin, after a gap in the backups, and after the history of etcd has diverged. Until that snapshot is taken, new changes cannot be restored. The request is retried.',
     'backups-stand-still',
   ],
   'base-unseen': ['debug', 'Could not check whether the captured rows have a full snapshot as their base'],
@@ -131,17 +131,17 @@ export const CAPTURE_EVENTS = {
   'leases-asked-again': [
     'info',
     'Requesting lease TTLs again',
-    'Earlier responses about lease TTLs may have been lost. If the field `named` is absent, the TTLs of all live leases are requested.',
+    'The lease TTLs that etcd reported earlier may have been lost. If the field `named` is absent, the TTLs of all live leases are requested.',
   ],
   'leases-left': [
     'warn',
     'Capture ended before the TTLs of all leases were known',
-    'The next watcher requests the TTLs again. Until then, the TTL may be unknown for keys that were written after the revision in the field `asked`. A restore gives their leases the TTL of `--lease-unknown-ttl`.',
+    'The TTLs are requested again when capture restarts. The field `asked` gives a revision. Until the restart, the lease TTL may be unknown for keys that were written after that revision. For those leases, a restore uses the value of `--lease-unknown-ttl`.',
   ],
   'leases-unseen': ['warn', 'A request for lease TTLs failed', 'The TTLs are requested again, or remain unknown.'],
   'capture-without-store': [
     'warn',
     'The store does not answer; capture continues into NATS',
-    'The backlog is kept in NATS, up to `eventBytesMax`. Capture restarts once when the store is reachable again.',
+    'Changes that cannot be uploaded are kept in NATS, up to the size limit `eventBytesMax`. When the store is reachable again, the watcher restarts its capture one time.',
   ],
 } as const satisfies LogEvents;

@@ -45,12 +45,12 @@ export const MAINTENANCE_EVENTS = {
   'merge-failed': [
     'warn',
     'Could not merge the deltas of a window',
-    'The small deltas are kept, and merging skips this time window for a while.',
+    'The small deltas of this time window are kept. For a while, etcd-ops does not try to merge them again.',
   ],
   'proof-not-rehearsed': [
     'warn',
     'The proof skipped its test etcd for lack of memory',
-    'The test restore still rebuilt and compared the backup chains, but did not start etcd on the result.',
+    'The test restore still restored the backups and checked the data, but did not start etcd on the restored data.',
   ],
   'chain-proved': [
     'info',
@@ -74,7 +74,7 @@ export const MAINTENANCE_EVENTS = {
   'members-disagree': [
     'error',
     'MEMBERS DISAGREE: their hashes of the same revision differ, so one of them is corrupt',
-    'Find the corrupt member before it becomes the leader.',
+    'Find out which etcd member is corrupt, before that member becomes the leader.',
     'what-proof-means',
   ],
   defragmented: ['info', 'Member defragmented'],

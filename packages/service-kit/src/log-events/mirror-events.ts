@@ -8,7 +8,7 @@ export const MIRROR_EVENTS = {
   'mirror-copy-compacted': [
     'warn',
     'The source compacted the revision that the mirror copies; it copies a newer one',
-    'If the source compacts the revision being copied five times, the mirror exits. Compact the source less often, or copy from a backup.',
+    'The mirror exits after five attempts at the copy have failed in this way. Compact the source less often, or copy from a backup.',
   ],
   'mirror-replayed': ['info', 'The mirror replayed changes from backups'],
   'mirror-waits': ['info', 'The mirror waits for backups of its source'],
@@ -28,7 +28,7 @@ export const MIRROR_EVENTS = {
   'mirror-comparison-waits': [
     'warn',
     'The source compacted the revision that the target has; both sides are compared after the next change',
-    'The mirror is paused, or lags by more history than the source keeps.',
+    'The mirror is paused, or is so far behind that the source has already compacted the revision that the mirror has reached.',
   ],
   'mirror-foreign-write': [
     'warn',
@@ -38,7 +38,7 @@ export const MIRROR_EVENTS = {
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'The whole key range was repaired, or the backups do not contain the state that the mirror had reached. To remove the skipped changes, undo them at the source.',
+    'The target has received changes that the mirror had skipped earlier. This happens when the whole key range is repaired, or when the backups do not contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
   ],
   'mirror-leases-lost': [
     'warn',
@@ -48,22 +48,22 @@ export const MIRROR_EVENTS = {
   'mirror-prefix-empty': [
     'warn',
     'The source has no key with the prefix of the mirror',
-    'This event is logged before the first copy. Check the field `prefix` for a typo. Keys that are created later are mirrored.',
+    'This event is logged before the mirror makes its initial copy. Check the field `prefix` for a typo. Keys that are created later are mirrored.',
   ],
   'mirror-values-bound': [
     'warn',
     'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
-    'The field `key` names the first key whose value is encrypted with aesgcm or KMS. No API server can decrypt such values under a different prefix. They become readable again when they are mirrored back to their original keys.',
+    'The field `key` names the first key whose value is encrypted with aesgcm or KMS. No API server can decrypt such values under a different prefix. The values become readable again when they are mirrored back to their original key names.',
   ],
   'mirror-ttl-unknown': [
     'warn',
     'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl',
-    'A TTL is unknown, for example, when the lease was granted before capture began.',
+    'The TTL can be unknown if, for example, the lease was granted before etcd-ops began to capture changes.',
   ],
   'mirror-leases-failed': [
     'warn',
     'Could not renew the leases of the mirror; retrying',
-    'Keys whose lease expires in the meantime are written again.',
+    'If a lease expires in the target cluster in the meantime, the mirror writes the keys of that lease again.',
   ],
   'mirror-target-failed': [
     'warn',
@@ -73,6 +73,6 @@ export const MIRROR_EVENTS = {
   'mirror-source-failed': [
     'warn',
     'The source of the mirror does not answer; retrying',
-    'Nothing is lost: changes that are no longer in the event stream are read from the repository.',
+    'Nothing is lost: if a change is no longer in the NATS event stream, the mirror reads it from the backups.',
   ],
 } as const satisfies LogEvents;

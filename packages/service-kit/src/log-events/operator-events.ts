@@ -9,7 +9,7 @@ export const OPERATOR_EVENTS = {
   'operator-lease-lost': [
     'warn',
     'This replica of the operator lost its Lease',
-    'Backups continue. Tasks resume at their current step when a replica becomes the leader again.',
+    'Backups continue. Each EtcdTask resumes at its current step when a replica of the operator becomes the leader.',
   ],
   'operator-lease-failed': [
     'warn',

@@ -29,7 +29,7 @@ export const PROCESS_EVENTS = {
   'drain-timed-out': [
     'error',
     'Services did not drain in time',
-    'Work in progress was aborted. Its tasks are delivered again, and no acknowledged data is lost.',
+    'Running tasks were aborted. NATS delivers these tasks again, and no acknowledged data is lost.',
     'ports-and-processes',
   ],
   draining: ['info', 'Draining'],
@@ -87,7 +87,7 @@ export const PROCESS_EVENTS = {
   'cluster-unreadable': [
     'error',
     'Could not read the spec of a cluster; it was not applied',
-    'A newer version may have written the spec. The last readable spec stays in use.',
+    'A newer version of etcd-ops may have written the cluster configuration (spec). The most recent configuration that this version could read stays in use.',
     'upgrading-a-fleet',
   ],
   'clusters-unreachable': [
@@ -98,12 +98,12 @@ export const PROCESS_EVENTS = {
   'clusters-watch-reopened': [
     'warn',
     'Reopening the watch on the cluster specs',
-    'Until the watch is open again, changes are detected by rereading the specs periodically.',
+    'Until the watch is open again, the service detects changes by rereading the cluster configurations periodically.',
   ],
   'cluster-listener-failed': [
     'error',
     'A listener for cluster changes failed',
-    'This is a bug. Part of this process has missed a change to a cluster.',
+    'This is a bug. One component of this process has missed a change to the configuration of a cluster.',
     'exit-codes-and-failures',
   ],
   'cluster-job-failed': [
@@ -142,7 +142,7 @@ export const PROCESS_EVENTS = {
   'recipients-differ': [
     'warn',
     'The record in the store names other recipients than these settings',
-    'The daemon encrypts to the recipients in its own settings. Either another host is configured with the recorded recipients, or someone has changed the record in the store.',
+    'The store has a record of the encryption recipients (public keys), and this record differs from the settings of the daemon. The daemon encrypts with the keys in its own settings. Either another host is configured with the recorded keys, or someone has changed the record.',
   ],
   'state-in-store': [
     'warn',
@@ -165,7 +165,7 @@ export const PROCESS_EVENTS = {
   'awaiting-previous-writer': [
     'info',
     'Waiting to see whether the previous writer has ended',
-    'After a crash, the daemon cannot tell whether this host has restarted or is a clone of a running host. It waits until the previous daemon misses a renewal of its record in the store. Changes are still captured in the meantime.',
+    'After a crash, the daemon cannot tell whether this host has restarted or is a clone of a running host. A running daemon regularly renews a record in the store, so this daemon waits until one renewal has been missed. Changes are still captured in the meantime.',
   ],
   'state-outdated': [
     'warn',
@@ -180,17 +180,17 @@ export const PROCESS_EVENTS = {
   'stepping-down': [
     'warn',
     'Another daemon backs up this cluster, too; this one stops and stands by',
-    'Both daemons started at the same time, or this daemon lost access to the store. The daemon that has been writing the longest stays active.',
+    'Both daemons started at the same time, or this daemon lost access to the store. The daemon that has been writing backups for longer stays active.',
   ],
   'uploads-held': [
     'warn',
     'This host wrote last; it captures, and holds its uploads',
-    'The daemon started while the store was failing, so its uploads are paused. The event `taking-over` is logged once the store confirms that no other daemon has written.',
+    'The daemon started while the store was failing, so its uploads are paused. The event `taking-over` is logged when the store responds again and shows that no other daemon has written backups in the meantime.',
   ],
   'backlog-stored': [
     'info',
     'Stored the changes that waited here',
-    'A daemon that cannot become active has uploaded its backlog. Uploading a backlog does not need etcd.',
+    'This daemon cannot become the active daemon, but it has uploaded the changes that it had captured earlier (its backlog). That upload does not need a connection to etcd.',
   ],
   'backlog-failed': [
     'warn',
@@ -222,7 +222,7 @@ export const PROCESS_EVENTS = {
   'waiting-changes-dropped': [
     'error',
     'The disk is almost full; dropped the changes that waited for the store',
-    'The backlog was dropped because etcd needs the disk space. The changes are captured again when uploads work, unless etcd has compacted them.',
+    'The changes that were waiting for upload were deleted, because etcd needs the disk space. When uploads work again, the daemon reads these changes from etcd again, unless etcd has compacted them.',
     'room-on-the-disk',
   ],
   'disk-guard-failed': [
@@ -241,12 +241,12 @@ export const PROCESS_EVENTS = {
   'delta-before-full-failed': [
     'warn',
     'Could not create a delta before the full snapshot',
-    'The full snapshot is taken anyway, and the deltas follow.',
+    'The full snapshot is taken anyway, and the deltas are uploaded afterwards.',
   ],
   'spool-dir-unusable': [
     'warn',
     'ETCD_OPS_SPOOL_DIR cannot be written, and is not used',
-    'The spool stays in the state directory. In a systemd unit, add the spool directory to `ReadWritePaths=`.',
+    'Temporary files for uploads (the spool) stay in the state directory. In a systemd unit, add the spool directory to `ReadWritePaths=`.',
   ],
   'once-incomplete': [
     'warn',

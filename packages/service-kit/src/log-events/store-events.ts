@@ -16,13 +16,13 @@ export const STORE_EVENTS = {
   'deletion-alarm': [
     'warn',
     'DELETED: this may be an accident',
-    'A namespace, a CRD, a Helm release, or a large share of the keys under a prefix or of the objects of a kind was deleted. To undo the deletion, pass the ID in the field `deletion` to `undelete --deletion`. To also undo the deletions just before and after it, pass the ID in the field `accident`.',
+    'One of the following was deleted: a namespace, a CRD, a Helm release, a large share of the keys under one prefix, or a large share of the objects of one kind. To undo the deletion, pass the ID in the field `deletion` to `undelete --deletion`. To also undo the deletions that happened just before and after this deletion, pass the ID in the field `accident` instead.',
     'an-alarm-reports-a-deletion',
   ],
   'deletion-unpinned': [
     'warn',
     'Could not pin the state before a deletion',
-    'The alarm is still raised. Without a pin, the state before the deletion is kept only as long as the retention policy allows.',
+    'The alarm is still raised. The state before the deletion has no special protection (pin), so it is kept only as long as the retention policy allows.',
   ],
   'deletions-unseen': [
     'warn',
@@ -32,13 +32,13 @@ export const STORE_EVENTS = {
   'alarms-unchecked': [
     'warn',
     'Could not look for the keys of alarms in a restored cluster',
-    'Alarms for deletions before the restore stay active until the next full snapshot, even if the deleted keys are back.',
+    'Some alarms may concern keys that were deleted before the restore. Those alarms stay active until the next full snapshot, even if the restore brought the keys back.',
   ],
   'deletions-unasked': ['debug', 'Could not ask the cluster about deleted keys'],
   'summary-unstored': [
     'warn',
     'Could not store a summary of deletions',
-    '`etcd-ops deleted` reads the deltas instead.',
+    'Without the summary, `etcd-ops deleted` finds the deletions by reading the deltas.',
   ],
   'objects-lost': [
     'warn',
@@ -69,7 +69,7 @@ export const STORE_EVENTS = {
   'configuration-not-kept': [
     'warn',
     'Could not store the configuration of the cluster beside its backups',
-    'Until the next full snapshot, `fleet rebuild` would find an older configuration.',
+    'The store keeps an outdated configuration until the next full snapshot. If you run `fleet rebuild` before then, it uses that outdated configuration.',
   ],
   'settings-weakened': [
     'warn',
@@ -79,7 +79,7 @@ export const STORE_EVENTS = {
   'position-behind': [
     'warn',
     'The repository is ahead of its recorded position',
-    'NATS has lost some of its state. Backups continue from what the repository contains.',
+    'NATS has lost some of its state. Backups continue from the newest revision in the repository.',
   ],
   'timeline-followed': ['info', 'The repository switched to a new history'],
   'events-skipped': [
@@ -91,7 +91,7 @@ export const STORE_EVENTS = {
   'events-unanchored': [
     'error',
     'Ignored events that do not follow any recorded position',
-    'The first changes in the event stream do not continue from the last revision in the repository. The watcher service repairs this automatically.',
+    'The oldest changes in the NATS event stream do not directly follow the newest revision in the repository. The watcher service repairs this automatically.',
     'capture-falls-behind',
   ],
   'delta-displaced': [
@@ -105,12 +105,12 @@ export const STORE_EVENTS = {
   'edge-open': [
     'warn',
     'Could not run the edge proof of this full snapshot',
-    'The consistency check against the deltas did not run, and the field `reason` says why. The check runs again for the next full snapshot.',
+    'The new full snapshot was not compared with the deltas before it, and the field `reason` says why. The check runs again for the next full snapshot.',
   ],
   'edge-broken-off': [
     'warn',
     'The edge proof of this full snapshot is undecided',
-    'The consistency check against the deltas had no result, and the field `problem` says why. The check runs again for the next full snapshot.',
+    'The comparison of the new full snapshot with the deltas before it was inconclusive, and the field `problem` says why. The check runs again for the next full snapshot.',
   ],
   'edge-failed': [
     'error',
@@ -126,6 +126,6 @@ export const STORE_EVENTS = {
   'stream-kept': [
     'warn',
     'The event stream of a removed cluster stays',
-    "The cluster's last changes could not be uploaded, or NATS still has the permissions of version 0.4. `apply` releases the storage that the stream reserves.",
+    'The final changes of the removed cluster could not be uploaded, or NATS is still configured with the permissions for etcd-ops 0.4. `apply` releases the storage that the stream reserves.',
   ],
 } as const satisfies LogEvents;

@@ -15,7 +15,7 @@ export const TASK_EVENTS = {
   'store-breaker-opened': [
     'warn',
     'The store is unreachable; its tasks wait',
-    'A single probe request is repeated until the store responds.',
+    'Until the store responds, the service sends only one test request at a time.',
     'backups-stand-still',
   ],
   'store-breaker-closed': ['info', 'The store answers again; its tasks continue'],
@@ -48,7 +48,7 @@ export const TASK_EVENTS = {
   'task-newer': [
     'error',
     'Task of a newer version left to a newer worker',
-    'The task is redelivered for up to half an hour, until a worker of the newer version takes it.',
+    'A newer version of etcd-ops created the task. NATS keeps offering the task for up to half an hour, so that an upgraded worker can take it.',
     'upgrading-a-fleet',
   ],
   'task-bus-failed': ['warn', 'NATS failed while a task was processed', 'The task is redelivered.'],
@@ -74,7 +74,7 @@ export const TASK_EVENTS = {
   'stream-unseen': [
     'warn',
     'Could not read the state of the event stream; no deltas are scheduled meanwhile',
-    'Until the state is readable again, only the watcher requests deltas.',
+    'Until the scheduler can read the state of the stream again, deltas are uploaded only when the watcher service requests them.',
   ],
   'stream-seen': ['info', 'The state of the event stream is readable again'],
   'gc-due-unknown': [
@@ -97,7 +97,7 @@ export const TASK_EVENTS = {
   'chain-full-failed': [
     'error',
     'Could not request a full snapshot for a long chain of deltas',
-    'The deltas since the last full snapshot exceed the limit for one backup chain.',
+    'The deltas since the most recent full snapshot exceed their limit, so a new full snapshot is due.',
     'backups-stand-still',
   ],
   'proof-full-failed': [
@@ -109,7 +109,7 @@ export const TASK_EVENTS = {
   'history-reopened': [
     'warn',
     'Reopening the task history',
-    'The task metrics are rebuilt from the beginning of the history.',
+    'The task metrics are recalculated by reading the task history from its beginning.',
   ],
   notified: ['info', 'Notification delivered'],
   'notify-retried': ['warn', 'Notification failed; it is retried later', 'The webhook or the command failed.'],
@@ -122,7 +122,7 @@ export const TASK_EVENTS = {
   'problems-unjudged': [
     'warn',
     'Problems cannot be judged, so none is sent',
-    'After an upgrade, update the NATS permissions by running `nats-config` of the new version.',
+    'If you have upgraded etcd-ops, update the NATS permissions by running `nats-config` with the new version.',
     'delivery',
   ],
   'notify-url-ambiguous': [

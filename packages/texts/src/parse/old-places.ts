@@ -73,7 +73,7 @@ function remedyForOldBucket(old: string, flag: string | undefined): LocalizedTex
     };
   }
   return {
-    en: `Use these backups with ${flag}. To start new backups in the other location, rename the folder first: ${aside}.`,
+    en: `Use these backups with ${flag}. To start new backups in the location that you specified instead, rename the existing folder first: ${aside}.`,
     zh: `请用 ${flag} 使用这些备份。若要在新位置重新开始，请先改名：${aside}。`,
   };
 }

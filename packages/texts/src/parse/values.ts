@@ -91,7 +91,7 @@ export function parseClusterName(text: string): string {
   const quote = /["“”„]|^['‘’`]|['‘’`]$/u.exec(name)?.[0];
   if (quote === undefined) return name;
   throw new ValueError({
-    en: `A cluster name must not contain quotation marks, but this name contains ${quote}. To use existing backups with such a name, give the name of their folder in the bucket.`,
+    en: `A cluster name must not contain quotation marks, but this name contains ${quote}. If backups already exist under a name with quotation marks, give the name of their folder in the bucket instead.`,
     zh: `集群名称不能包含引号，而此处有 ${quote}。已有此类名称的备份，请用其在 bucket 下的目录名指定。`,
   });
 }

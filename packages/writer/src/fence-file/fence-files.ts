@@ -155,7 +155,7 @@ export class FenceFiles {
       remedy: (say) =>
         disputes !== undefined
           ? {
-              en: `Another host has taken over the repository. Until you choose between the two histories, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command that makes the choice.`,
+              en: `Another host has taken over the repository. The etcd histories of the two hosts have diverged, and you must choose one. Until you do, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command with which you choose.`,
               zh: `另一台主机已接管该仓库。在您从两个历史中做出选择之前，${own} 会备份到目录 displaced-${disputes}。请运行 ${say.command('status')} 查看用于选择的命令。`,
             }
           : {

@@ -4,9 +4,9 @@ import type { Right, Role } from '@etcd-ops/http-api';
 export interface Session {
   /** The user name for the audit log. A session from a one-time link has none. */
   user: string | undefined;
-  /** Returns whether the session has a permission on the cluster. Without `cluster`, a permission on any cluster is enough. */
+  /** Returns whether the sender has a permission on the cluster. Without `cluster`, a permission on at least one cluster is enough. */
   can(right: Right, cluster?: string): boolean;
-  /** Returns the session's highest role on the cluster. Without `cluster`, it returns the highest role on any cluster. */
+  /** Returns the sender's highest role on the cluster. Without `cluster`, it returns the highest of the sender's roles on all clusters. */
   roleFor(cluster?: string): Role | undefined;
   /** Aborts when the session ends, because it expired, its user signed out, or the user's permissions changed. */
   ended: AbortSignal;

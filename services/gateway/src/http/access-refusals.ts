@@ -43,7 +43,7 @@ export const ACCESS_REFUSALS = {
     status: 403,
     message: { en: 'The sign-in provider did not send your groups', zh: '登录服务未提供您所属的组' },
     why: {
-      en: 'You are in more groups than the provider puts into a token, so your role is unknown.',
+      en: 'You belong to too many groups for the sign-in provider to list them in its token. The console therefore cannot determine your role.',
       zh: '您所属的组超过了令牌可容纳的数量，因此无法确定您的角色。',
     },
     remedy: {
@@ -55,7 +55,7 @@ export const ACCESS_REFUSALS = {
     status: 502,
     message: { en: 'The sign-in provider did not confirm who you are', zh: '登录服务未能确认您的身份' },
     why: {
-      en: 'The provider did not respond, or it rejected the sign-in, or its response belongs to a different or expired sign-in attempt.',
+      en: 'The sign-in provider did not respond, rejected the sign-in, or sent a response for a different or expired sign-in attempt.',
       zh: '该服务未响应、已拒绝，或其响应属于另一次或已过期的登录。',
     },
     remedy: {

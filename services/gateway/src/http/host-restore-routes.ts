@@ -56,7 +56,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Restores one member on its host, using the plan that all members share', taskStartSchema),
+          ...clusterAnswer('Restores one member on its host, to the same data as the other members', taskStartSchema),
           body: hostRestoreStartSchema,
         },
       },

@@ -20,7 +20,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       {
         config,
         schema: {
-          ...answer('Keeps the text of a search in memory for an hour', keptTextSchema),
+          ...answer('Saves a search text in the memory of the server for an hour', keptTextSchema),
           params: keptTextPathSchema,
           body: keptTextSchema,
         },

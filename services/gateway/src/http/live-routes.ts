@@ -124,7 +124,10 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
       '/timeline',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Returns the backup timeline that the running cluster is on', liveTimelineSchema),
+        schema: clusterAnswer(
+          'Returns which history (timeline) in the backups belongs to the running cluster',
+          liveTimelineSchema,
+        ),
       },
       async ({ params }) => {
         const timeline = await reads.continuedTimeline(params.cluster, liveIn(clusters, params).running);
@@ -197,7 +200,10 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
         bodyLimit: WRITE_BYTES_MAX,
         config: { needs: 'write' },
         schema: {
-          ...clusterAnswer('Atomically writes and deletes keys, if they are still as expected', liveWriteAnswerSchema),
+          ...clusterAnswer(
+            'Atomically writes and deletes keys, unless they have changed since they were read',
+            liveWriteAnswerSchema,
+          ),
           body: liveWriteRequestSchema,
         },
       },

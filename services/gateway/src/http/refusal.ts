@@ -26,7 +26,7 @@ const REFUSALS = {
     status: 403,
     message: { en: 'This request does not come from the console', zh: '该请求并非来自控制台' },
     why: {
-      en: 'Another page sent the request, or the URL uses a host name other than 127.0.0.1 or localhost.',
+      en: 'A web page other than the console sent the request, or the URL uses a host name other than 127.0.0.1 or localhost.',
       zh: '请求由其他页面发出，或未使用 127.0.0.1 或 localhost 访问本机。',
     },
     remedy: {
@@ -52,7 +52,10 @@ const REFUSALS = {
   CLUSTER_NOT_REACHED: {
     status: 404,
     message: { en: 'This console has no connection to the running cluster', zh: '此控制台无法访问运行中的集群' },
-    why: { en: 'The console can read only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
+    why: {
+      en: 'The console can read the backups of this cluster, but cannot connect to its running etcd.',
+      zh: '它只能读取该集群的备份。',
+    },
     remedy: {
       en: 'To undelete keys, run `etcd-ops undelete`. To see the running cluster here, start `etcd-ops ui` with --endpoints, and add --cluster-name if there are several clusters. To change keys, also add --allow-writes.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
@@ -60,13 +63,16 @@ const REFUSALS = {
   },
   WRITER_MISSING: {
     status: 404,
-    message: { en: 'This console can access only the backups of this cluster', zh: '此控制台只能访问该集群的备份' },
+    message: {
+      en: 'This console can read the backups of this cluster, but cannot connect to its running etcd',
+      zh: '此控制台只能访问该集群的备份',
+    },
     why: {
       en: 'The console of a fleet can read and change running clusters only if an admin has enabled that.',
       zh: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
     },
     remedy: {
-      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` already has that user, the log of `gateway` shows why NATS rejects the user.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If that NATS user is already configured, see the log of the `gateway` service for the reason why NATS rejects it.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
     },
   },
@@ -77,11 +83,11 @@ const REFUSALS = {
       zh: 'restorer 没有该运行中集群的凭据',
     },
     why: {
-      en: 'Restorers read and change only the clusters that have a subdirectory in ETCD_OPS_UNDELETE_AUTH_DIR.',
+      en: 'The restorer services can access a running cluster only if it has a subdirectory in the directory that ETCD_OPS_UNDELETE_AUTH_DIR names.',
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {
-      en: 'In ETCD_OPS_UNDELETE_AUTH_DIR, create a subdirectory with the name of the cluster, and put the file `endpoints` into it. If etcd requires credentials, add the files `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
+      en: 'In the directory that ETCD_OPS_UNDELETE_AUTH_DIR names, create a subdirectory with the name of the cluster. Put the etcd addresses into a file named `endpoints` in that subdirectory. If etcd requires credentials, add the files `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
       zh: '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
     },
   },
@@ -89,7 +95,7 @@ const REFUSALS = {
     status: 404,
     message: { en: 'The console of a fleet cannot write snapshot files', zh: '多集群控制台不生成快照文件' },
     why: {
-      en: 'In a fleet, a restorer writes snapshot files into its own directories.',
+      en: 'In a fleet, snapshot files are written by the restorer service, on the host where that service runs.',
       zh: '快照文件由 restorer 写入其自己的目录。',
     },
     remedy: {
@@ -134,7 +140,7 @@ const REFUSALS = {
       zh: '租约的 key 数量已变化；未删除任何内容',
     },
     why: {
-      en: 'Keys were attached to the lease or detached from it after the page showed it.',
+      en: 'Keys were attached to the lease or detached from it after this page was loaded.',
       zh: '显示之后，有 key 加入或离开了该租约。',
     },
     remedy: {
@@ -149,7 +155,7 @@ const REFUSALS = {
       zh: '所选 key 过多或过大，无法放入一个计划',
     },
     why: {
-      en: 'A plan keeps all its keys in memory, and the limit here is 256 MiB.',
+      en: 'To plan the request, the server must keep all selected keys in memory, and it may use at most 256 MiB for that.',
       zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
     },
     remedy: {
@@ -159,9 +165,9 @@ const REFUSALS = {
   },
   PLANS_BUSY: {
     status: 503,
-    message: { en: 'There is not enough memory for this plan right now', zh: '暂时没有足够的内存来制定此计划' },
+    message: { en: 'There is not enough memory to plan this request right now', zh: '暂时没有足够的内存来制定此计划' },
     why: {
-      en: 'The plans of other requests are using the memory. All plans share a limit of 256 MiB.',
+      en: 'All requests share 256 MiB of memory for planning, and other requests are using that memory.',
       zh: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
     },
     remedy: { en: 'Try again in a minute, or select fewer keys.', zh: '请一分钟后重试，或选择更少的 key。' },

@@ -128,7 +128,7 @@ function noOwnBackups(): EtcdOpsError {
       zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
     },
     remedy: {
-      en: 'Start the console without --endpoints, so that the restorers do the writing, or run `etcd-ops rollback`.',
+      en: 'Start the console without --endpoints, so that the restorer services write the keys to etcd, or run `etcd-ops rollback`.',
       zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
     },
   });

@@ -206,7 +206,7 @@ export class BackupRegistrar {
     if (stored !== undefined && backupOfCluster(stored.value) === undefined) {
       throw new ConditionError(
         'NameTaken',
-        `The fleet already has a cluster named ${name}, which was not created by an EtcdBackup. Choose another name.`,
+        `The fleet already has a cluster named ${name}, which was not created by an EtcdBackup. Choose another name for this EtcdBackup.`,
       );
     }
     const isChanged = !isDeepStrictEqual(stored?.value, spec);

@@ -54,7 +54,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'deletion':
       return remedyOfDeletion(problem, command, context);
     case 'more-deletions':
-      return `These further deletions are listed here once the deletions that are already listed have been undone or accepted. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
+      return `These further deletions will be listed after you undo or accept the deletions that are listed now. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
       return `Set the private key in encryption.identity: ${edit}.`;
@@ -119,7 +119,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
  */
 function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
   const rehearsal =
-    'A recovery drill does not need this EtcdBackup: set the repository in restore.source of the EtcdTask instead. To back up a second etcd, give its EtcdBackup a different metadata.name or spec.store.';
+    'If you only want to practise a restore (a recovery drill), you do not need this EtcdBackup: set the repository in restore.source of the EtcdTask instead. To back up a second etcd, give its EtcdBackup a different metadata.name or spec.store.';
   if (facts['fence'] === undefined) {
     const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
     return `If the other daemon or fleet has already stopped, these backups start automatically: \`${wait}\`. ${rehearsal}`;

@@ -142,7 +142,9 @@ async function add(run: TaskRun): Promise<number> {
   }
   const recovery = await planRecovery(run, member, { isDown: true, asVoter });
   if (!approvesRemovals(run.status.plan!, recovery)) {
-    throw new TaskWaits('Another member is down, and the approved plan does not include removing that member.');
+    throw new TaskWaits(
+      'Another member is down. Removing that member is not among the steps that you approved for this task.',
+    );
   }
   await applyRecovery(run, recovery);
   const { cluster, listed } = await observeMember(run, member);

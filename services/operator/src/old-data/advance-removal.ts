@@ -64,7 +64,8 @@ async function propose(run: TaskRun): Promise<number | undefined> {
 
 async function remove(run: TaskRun): Promise<number | undefined> {
   const { members = [], folders = [], wasStopped } = run.status.plan ?? {};
-  const giveUp = (why: string) => new TaskFailure(`${why} Create another task to see which old data is left.`);
+  const giveUp = (why: string) =>
+    new TaskFailure(`${why} Create another removeOldData task to see which old data is left.`);
   if (run.cancellation !== undefined) throw giveUp(run.cancellation);
   const set = await sameStatefulSet(run);
   const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });

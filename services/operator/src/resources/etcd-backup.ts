@@ -51,7 +51,7 @@ const tlsSchema = z
     secretName: secretNameSchema
       .optional()
       .describe(
-        'A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used.',
+        'A Secret in the format that cert-manager uses. It can contain a CA certificate (`ca.crt`), a client certificate with its private key (`tls.crt` and `tls.key`), or both.',
       ),
     ca: secretValueSchema('ca.crt')
       .optional()
@@ -99,8 +99,10 @@ const keepSchema = (what: string) => z.int().min(0).max(1_000_000).optional().de
 const retentionSchema = z.object({
   pointInTimeWindow: durationSchema
     .optional()
-    .describe('Keeps every revision of this period restorable, for example 7d.'),
-  keepWithin: durationSchema.optional().describe('Keeps every full snapshot of this period, for example 4w.'),
+    .describe('How far back every revision stays restorable, for example 7d.'),
+  keepWithin: durationSchema
+    .optional()
+    .describe('Keeps every full snapshot that is newer than this age, for example 4w.'),
   keepLast: keepSchema('The number of most recent full snapshots to keep.'),
   keepHourly: keepSchema('The number of hours for which the last full snapshot of each hour is kept.'),
   keepDaily: keepSchema('The number of days for which the last full snapshot of each day is kept.'),
@@ -120,14 +122,18 @@ const maintenanceSchema = z.object({
     .describe('Defragments the members one at a time. Default: never.'),
   compaction: z
     .object({
-      keep: durationSchema.optional().describe('The period of history that etcd keeps, for example 1h.'),
+      keep: durationSchema
+        .optional()
+        .describe('How long etcd keeps old revisions before they are compacted, for example 1h.'),
       keepRevisions: revisionSchema
         .optional()
-        .describe('The number of revisions that etcd keeps. If `keep` is also set, the longer history is kept.'),
+        .describe(
+          'The number of revisions that etcd keeps. If `keep` is also set, the setting that keeps more revisions applies.',
+        ),
     })
     .meta(rules([`${countOf('keep', 'keepRevisions')} > 0`, 'set keep or keepRevisions']))
     .optional()
-    .describe('Compacts the older history of etcd once it has been backed up. Default: never.'),
+    .describe('Compacts old revisions in etcd, but only after they have been backed up. Default: never.'),
 });
 
 export const storeNameSchema = z.object({
@@ -145,7 +151,7 @@ const specSchema = z.object({
   suspend: z
     .boolean()
     .optional()
-    .describe('Pauses backups, maintenance, retention and tasks while it is true. Existing backups are kept.'),
+    .describe('If true, pauses backups, maintenance, retention and tasks. Existing backups are kept.'),
   schedule: scheduleSchema
     .default('@daily')
     .describe(
@@ -164,7 +170,7 @@ const specSchema = z.object({
   retention: retentionSchema
     .optional()
     .describe(
-      'The retention policy. Default: keeps 240 full snapshots and every revision since the oldest of them, and at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.',
+      'The retention policy. By default, 240 full snapshots are kept, with every revision since the oldest of them. The default also keeps at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.',
     ),
   maintenance: maintenanceSchema
     .optional()
@@ -180,17 +186,19 @@ const specSchema = z.object({
     })
     .optional()
     .describe(
-      'Scheduled test restores, whose result is compared with etcd. Default: daily, and after the first full snapshots.',
+      'Scheduled test restores, which restore a backup and compare the data with etcd. By default, they run daily, and also after the first full snapshots of a new backup.',
     ),
   encryption: z
     .object({
-      recipients: recipientsSchema.optional().describe('Public age keys, in addition to those of the store.'),
+      recipients: recipientsSchema
+        .optional()
+        .describe('Public keys for age encryption. They are used in addition to the keys in the EtcdStore.'),
       identity: secretValueSchema('identity')
         .optional()
-        .describe('The private age key with which test restores and tasks decrypt the backups.'),
+        .describe('The private key for age encryption. Test restores and EtcdTasks use it to decrypt the backups.'),
     })
     .optional()
-    .describe('Encrypts the backups before they leave the pods.'),
+    .describe('Encrypts the backups in the etcd-ops pods, before they are uploaded.'),
 });
 
 const statusSchema = z.object({
@@ -205,7 +213,7 @@ const statusSchema = z.object({
   restorable: z
     .object({
       timeline: revisionSchema.describe(
-        'The timeline of the restorable range. A new timeline begins when the history of etcd diverges, for example after a restore.',
+        'The number of the backup history (timeline) that contains the restorable revisions. A new timeline begins when the history of etcd diverges, for example after a restore.',
       ),
       fromRevision: countSchema.describe('The oldest restorable revision.'),
       toRevision: countSchema.describe('The newest restorable revision.'),
@@ -216,9 +224,14 @@ const statusSchema = z.object({
     .describe('The newest range in which every revision can be restored.'),
   provenRevision: countSchema
     .optional()
-    .describe('The revision up to which a test restore matched the hash recorded from etcd.'),
+    .describe(
+      'The revision up to which the backups are verified: the data of a test restore matched a hash that etcd had reported.',
+    ),
   provenAt: timeSchema.optional().describe('When the last test restore ended.'),
-  lag: z.string().optional().describe('The age of the oldest change that may not be uploaded yet. Absent if unknown.'),
+  lag: z
+    .string()
+    .optional()
+    .describe('The age of the oldest change that might still be missing from the backups. Absent if unknown.'),
   lagRevisions: countSchema
     .optional()
     .describe('The number of revisions that are not uploaded yet. Absent if unknown.'),

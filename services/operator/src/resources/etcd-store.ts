@@ -73,18 +73,20 @@ const specSchema = z
         podIdentity: z
           .literal(true)
           .optional()
-          .describe("Use the cloud identity of the services' pods. Only for stores in the operator's namespace."),
+          .describe(
+            "Authenticates with the cloud identity of the etcd-ops pods. This is allowed only for an EtcdStore in the operator's namespace.",
+          ),
       })
       .meta(rules([`${countOf('secretName', 'podIdentity')} == 1`, 'set either secretName or podIdentity']))
       .describe('How the services authenticate to the store.'),
     encryption: z
       .object({
         recipients: recipientsSchema.describe(
-          'The public age keys to which backups are encrypted. Any one of their private keys can decrypt every backup.',
+          'The public age keys to which backups are encrypted. Each of the matching private keys can decrypt every backup by itself.',
         ),
       })
       .optional()
-      .describe('Encrypts all backups in this store before they leave the pods.'),
+      .describe('Encrypts all backups for this store in the etcd-ops pods, before they are uploaded.'),
     allowedNamespaces: z
       .array(textMatching(/^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$/, 63, 'write the name of a namespace, or * for all'))
       .max(2_000)

@@ -48,17 +48,23 @@ const momentSchema = z
     revision: revisionSchema.optional().describe('Selects this etcd revision.'),
     time: timeSchema
       .optional()
-      .describe('Selects the last revision that is known to have been written at or before this time.'),
+      .describe('Selects the newest revision that was certainly written at or before this time.'),
     beforeDelete: keySchema
       .optional()
-      .describe('Selects the last revision before the most recent deletion of this key.'),
+      .describe('Selects the revision just before the most recent deletion of this key.'),
     beforeDeletePrefix: keySchema
       .optional()
-      .describe('Selects the last revision before the most recent deletion of keys with this prefix.'),
+      .describe('Selects the revision just before the most recent deletion of keys with this prefix.'),
     pin: pinIdSchema
       .optional()
-      .describe('Selects the revision of a pin, given by its name, its id or the last eight digits of its id.'),
-    timeline: revisionSchema.optional().describe('The timeline of the point in time. Default: the newest timeline.'),
+      .describe(
+        'Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.',
+      ),
+    timeline: revisionSchema
+      .optional()
+      .describe(
+        'The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline.',
+      ),
   })
   .meta(
     rules(
@@ -172,19 +178,19 @@ const restoreSchema = z.object({
   to: momentSchema
     .optional()
     .describe(
-      'The point in time to restore. Default: the latest state. While the EtcdBackup reports that etcd started without its data, the default is the state before that loss.',
+      'The point in time to restore. Default: the latest state. If the EtcdBackup currently reports that etcd lost its data and started empty, the default is the state before that loss.',
     ),
   allowOtherCluster: z
     .boolean()
     .optional()
     .describe(
-      'Allows replacing the data of a StatefulSet that is not the etcd cluster from which the backup is taken.',
+      'Allows the restore even if the StatefulSet runs a different etcd cluster than the one that was backed up.',
     ),
   keepPassword: z
     .boolean()
     .optional()
     .describe(
-      'If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. By default, they also get the passwords of the restored state, and the summary of the plan warns if those differ from the Secrets.',
+      'Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset and the passwords differ, status.plan.summary also shows a warning.',
     ),
   jobs: jobsSchema.optional().describe('The resources and scheduling of the Jobs that write to the volumes.'),
   replicas: z
@@ -193,7 +199,7 @@ const restoreSchema = z.object({
     .max(9)
     .optional()
     .describe(
-      'The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`.',
+      'The number of members. Default: the number of replicas of the StatefulSet. If the StatefulSet is scaled to 0, the default is the number of members in its `--initial-cluster`.',
     ),
   container: labelSchema
     .optional()
@@ -259,7 +265,7 @@ const specSchema = z
     backupName: objectNameSchema
       .optional()
       .describe(
-        'The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup of the StatefulSet itself, or omit this field if it has none.',
+        'The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet. Omit this field if that StatefulSet has no EtcdBackup.',
       ),
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
@@ -277,7 +283,12 @@ const specSchema = z
       .optional()
       .describe('Keeps a point in time restorable, regardless of the retention policy.'),
     prove: z
-      .object({ all: z.boolean().optional().describe('Tests all backups instead of only the newest backup chains.') })
+      .object({
+        all: z
+          .boolean()
+          .optional()
+          .describe('Tests all backups. By default, only the newest full snapshots and their deltas are tested.'),
+      })
       .optional()
       .describe('Runs a test restore, and compares the result with the hashes recorded from etcd.'),
     undelete: undeleteSchema.optional().describe('Writes deleted keys back into the running etcd.'),
@@ -292,12 +303,12 @@ const specSchema = z
       .object({ pin: pinIdSchema.describe('The pin to release, as shown in the status of the EtcdBackup.') })
       .optional()
       .describe(
-        'Accepts a data loss or a deletion. This releases the pin that protects the earlier state, and clears the alarm.',
+        'Confirms that a reported data loss or deletion does not need to be undone. This clears the alarm, and releases the pin that protects the earlier state from automatic deletion.',
       ),
     removeOldData: removeOldDataSchema
       .optional()
       .describe(
-        'Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet, which keeps running.',
+        'Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet. The StatefulSet keeps running.',
       ),
     activeDeadlineSeconds: z
       .int()
@@ -313,7 +324,7 @@ const specSchema = z
       .max(SECONDS_MAX)
       .optional()
       .describe(
-        'The task is deleted this many seconds after it has finished. Its pins and backups are kept. Default: never.',
+        'The task is deleted this many seconds after it has finished. Any pins and backups that the task created are kept. Default: never.',
       ),
   })
   .meta(
@@ -353,9 +364,9 @@ export type VolumePlace = z.infer<typeof placeSchema>;
 
 const planSchema = z.object({
   id: z.string().describe(`The value of the annotation ${APPROVAL} that approves this plan.`),
-  summary: z.string().describe('The plan in a few sentences.'),
-  timeline: revisionSchema.optional().describe('The timeline of the target revision.'),
-  revision: countSchema.optional().describe('The revision that the task goes back to.'),
+  summary: z.string().describe('A summary of what the task will do.'),
+  timeline: revisionSchema.optional().describe('The backup history (timeline) that contains the target revision.'),
+  revision: countSchema.optional().describe('The revision whose data the task restores.'),
   source: plannedSourceSchema
     .optional()
     .describe('The repository of restore.source. The approval is valid only for this repository.'),
@@ -368,11 +379,11 @@ const planSchema = z.object({
     .array(z.string())
     .optional()
     .describe('The controllers that must be paused before the plan is approved.'),
-  confirmation: z.string().optional().describe('A token by which the restorer service recognises this plan.'),
+  confirmation: z.string().optional().describe('A token that identifies the planned changes to the restorer service.'),
   target: z
     .enum(['SameCluster', 'OtherCluster', 'Unknown'])
     .optional()
-    .describe('Whether the StatefulSet is the etcd that the backup is taken from.'),
+    .describe('Whether the StatefulSet runs the etcd cluster that was backed up.'),
   statefulSetUid: z.string().optional().describe('The uid of the StatefulSet for which the plan was made.'),
   wasStopped: z.boolean().optional().describe('Whether the StatefulSet was scaled to 0 before the task.'),
   clusterToken: z
@@ -393,13 +404,18 @@ const planSchema = z.object({
       }),
     )
     .optional()
-    .describe('The warnings about the restored state, with ids that never change.'),
+    .describe('The warnings about the restored data. Each kind of warning has a stable id.'),
   v2Keys: z
     .array(z.string())
     .optional()
-    .describe("The first key names in etcd's v2 store, which a restore drops. Empty if the names are unknown."),
+    .describe(
+      "The names of the first few keys in etcd's v2 store. A restore discards the v2 store. Empty if the names are unknown.",
+    ),
   steps: z.array(z.string()).optional().describe('The steps of a replacement, such as remove, add, start and promote.'),
-  alsoRemoved: z.array(z.string()).optional().describe('Other lost members that a replacement removes.'),
+  alsoRemoved: z
+    .array(z.string())
+    .optional()
+    .describe('Other lost members that are also removed from the cluster when this member is replaced.'),
   databaseBytes: countSchema.optional().describe('The expected size of the new database. Absent if unknown.'),
   volumes: z
     .array(
@@ -442,28 +458,30 @@ const statusSchema = z.object({
     .enum([...RESTORE_STEPS, 'Add'])
     .optional()
     .describe(
-      'The current step of a restore or a replacement. After an interruption, the task continues with this step.',
+      'The current step of a restore or a member replacement. After an interruption, the task continues with this step.',
     ),
   stepStartedAt: timeSchema.optional().describe('When the current step began.'),
-  failure: z.string().optional().describe('Why a restore or a replacement is being aborted.'),
+  failure: z.string().optional().describe('Why a restore or a member replacement is being aborted.'),
   progress: z.string().optional().describe('The progress of the current step.'),
-  raisedRevision: revisionSchema.optional().describe('The bumped revision with which the restored etcd starts.'),
+  raisedRevision: revisionSchema
+    .optional()
+    .describe('The revision with which the restored etcd starts, after the revision bump.'),
   joining: z
     .object({
       memberId: z.string().describe('The id of the member, in hexadecimal.'),
       clusterId: z.string().describe('The id of the cluster that the member joins.'),
     })
     .optional()
-    .describe('The member that a replacement has added.'),
+    .describe('The new member that the task has added in place of the old member.'),
   result: z
     .object({
-      timeline: revisionSchema.optional().describe('The timeline of the revision.'),
+      timeline: revisionSchema.optional().describe('The backup history (timeline) that contains the revision.'),
       revision: countSchema.optional().describe('The revision that was backed up, pinned, verified or restored.'),
       pin: z.string().optional().describe('The id of the pin that the task made.'),
       keys: countSchema.optional().describe('The number of keys that were written or deleted.'),
       freeBytes: countSchema
         .optional()
-        .describe('The free disk space on the fullest restored volume after etcd has started.'),
+        .describe('The free disk space after etcd has started, on the restored volume that has the least.'),
     })
     .optional()
     .describe('The result of the task.'),

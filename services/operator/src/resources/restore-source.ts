@@ -11,12 +11,12 @@ export const sourceShape = {
         .min(1)
         .max(200)
         .describe(
-          'The name of the repository: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon.',
+          'The name of the repository. If an EtcdBackup wrote the backups, this is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote them, this is its `--cluster-name`.',
         ),
       store: storeNameSchema
         .optional()
         .describe(
-          "The EtcdStore that contains the repository. An EtcdStore in another namespace gives access only to the repositories of this namespace. Default: the EtcdStore `default` in the operator's namespace.",
+          "The EtcdStore that contains the repository. If the EtcdStore is in another namespace, the task can read only the backups that belong to the task's own namespace. Default: the EtcdStore `default` in the operator's namespace.",
         ),
       identity: secretValueSchema('identity')
         .optional()
@@ -32,10 +32,10 @@ export const sourceShape = {
         'A Service that selects the pods of the restored etcd. Default: the task connects to the pods directly.',
       ),
       tls: etcdSchema.shape.tls,
-      auth: etcdSchema.shape.auth.describe('A user of the restored state with the role `root`.'),
+      auth: etcdSchema.shape.auth.describe('An etcd user that exists in the backup and has the role `root`.'),
     })
     .optional()
-    .describe('How a task without backupName reaches the restored etcd to check it.'),
+    .describe('How the task connects to the restored etcd to check it. Used only if backupName is not set.'),
 };
 
 export const plannedSourceSchema = z.object({

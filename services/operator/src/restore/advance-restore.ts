@@ -241,7 +241,7 @@ async function fill(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
   if (set.spec.replicas !== 0 || (await podsOf(run, set).existing()).length > 0) {
     throw new TaskFailure(
-      `${set.metadata.name} was scaled up during the restore. Pause the controller that manages the StatefulSet, and create another task.`,
+      `${set.metadata.name} was scaled up during the restore. Pause the controller that manages the StatefulSet, and create another restore task.`,
     );
   }
   const jobs = await new VolumeJobs(run).ensure('fill', set);

@@ -186,7 +186,7 @@ async function peerWarnings(
   const service = await operator.api.get<Service>(`${corePath(set.metadata.namespace, 'services')}/${serviceName}`);
   if (service?.spec.publishNotReadyAddresses === true) return [];
   return [
-    `The members can resolve each other's names only when they are ready. If their readiness probe needs a quorum, they will never become ready: set publishNotReadyAddresses on the Service ${serviceName} first.`,
+    `The DNS name of each member resolves only after its pod is ready. If their readiness probe needs a quorum, they will never become ready: set publishNotReadyAddresses on the Service ${serviceName} first.`,
   ];
 }
 

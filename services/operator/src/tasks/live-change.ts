@@ -57,7 +57,7 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
     if (run.cancellation !== undefined) {
       return await run.finish(
         'Failed',
-        `${run.cancellation} Some keys may have been written. Create another task to see which keys are left.`,
+        `${run.cancellation} Some keys may have been written. Create another task to see which keys still need to be written.`,
       );
     }
   } else {

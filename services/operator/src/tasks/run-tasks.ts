@@ -163,7 +163,7 @@ async function advance(run: TaskRun): Promise<number | undefined> {
   let againMs: number | undefined;
   const outcome = run.status.phase === undefined ? recordedOutcome(run.task) : undefined;
   if (outcome !== undefined) {
-    await run.finish(outcome, 'The task had already ended when its status was lost. It is not repeated.');
+    await run.finish(outcome, 'The status of this task was lost, but the task had already ended. It is not repeated.');
   }
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {

@@ -102,7 +102,7 @@ function usage(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message,
     remedy: {
-      en: 'Specify a reason that explains the pin to others. If you set an expiry time, it must be in the future.',
+      en: 'Specify a reason that tells other people why this point in time must be kept. If you set an expiry time, it must be in the future.',
       zh: '请写明固定的原因，便于他人了解。若设置过期时间，该时间必须在未来。',
     },
   });

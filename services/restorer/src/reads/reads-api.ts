@@ -75,7 +75,7 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
     apiEndpoint<object, unknown>({
       name: 'page',
       subject: `page.${sessions.reader}.>`,
-      description: 'Returns the next page of a reply, on the subject that the previous page specified',
+      description: 'Returns the next page of a reply. Each page names the NATS subject for requesting the next page',
       request: z.strictObject({}),
       answer: pageAnswerSchema,
       handler: (_, { subject }) => {

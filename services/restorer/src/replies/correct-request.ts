@@ -24,7 +24,7 @@ const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
   notes: [
-    'This command only lists the clusters. In other requests, specify one of these clusters in the field cluster.',
+    'This command lists the clusters, and does nothing else. In other requests, specify one of these clusters in the field cluster.',
   ],
 };
 
@@ -148,7 +148,7 @@ function showMoments(cluster: string): Proposal {
 
 function correctionOf({ endpoint, fields, notes }: Proposal): Correction {
   const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
-  const search = `With wait, the reply contains the result. If no reply arrives, the restore continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
+  const search = `Because the field wait is set, the reply contains the result of the restore. If no reply arrives, the restore continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
     command: requestCommand(endpoint, request, FLAGS),
     note:

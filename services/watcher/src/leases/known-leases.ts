@@ -2,13 +2,13 @@ export interface KnownLease {
   /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
   /**
-   * The number of times that the tracker had listed all leases when it last requested this lease's TTL. After the next listing, the TTL is
-   * due for a recheck.
+   * The tracker counts how often it has listed all leases. This field is that count at the most recent request for this lease's TTL. After
+   * the next listing, the TTL is due for a recheck.
    */
   epoch: number;
   /**
-   * The number of key deletions that the watch had delivered when this TTL was last requested. Any later deletion may mean that the lease
-   * has ended, after which a client can grant the same id with a different TTL.
+   * The tracker counts the key deletions that the watch delivers. This field is that count at the most recent request for this lease's TTL.
+   * A later deletion may mean that the lease has ended. A client can then grant the same id with a different TTL.
    */
   deletions: number;
   /** The number of consecutive responses that confirmed the recorded TTL. */

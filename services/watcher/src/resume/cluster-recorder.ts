@@ -50,9 +50,12 @@ export class ClusterRecorder implements RecordContent {
   readonly #head: SeenHead;
   #cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
   #recorded: RecordedCluster | undefined;
-  /** The member list from the last session. It is kept until `settle` can read the recorded list from the store and compare the two. */
+  /**
+   * The member list that etcd reported on the watcher's most recent connection. It is kept until `settle` can read the recorded list from
+   * the store and compare the two.
+   */
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
-  /** True once a session has compared etcd with the backups. */
+  /** True once the watcher has connected to etcd and compared it with the backups. */
   #hasCompared = false;
   /** True once the writer record that the previous process left has been loaded. */
   #hasLoaded = false;
@@ -163,8 +166,9 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Updates the recorded member list with the list from the last session. A member that was started with `--force-new-cluster` continues
-   * the same history, but that member's list must not replace the list of a majority that is still running.
+   * Updates the recorded member list with the list that etcd reported on the watcher's most recent connection. A member that was started
+   * with `--force-new-cluster` continues the same history, but that member's list must not replace the list of a majority that is still
+   * running.
    */
   async settle(): Promise<void> {
     const listed = this.#listed;
@@ -220,7 +224,7 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Returns the cluster id and timeline for the writer record. Until a session has compared etcd with the backups, the values from the
+   * Returns the cluster id and timeline for the writer record. Until the watcher has compared etcd with the backups, the values from the
    * repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {

@@ -9,7 +9,10 @@ const KEY = 'session';
 const PLACE = 'etcd-ops-place';
 export const SIGNED_OUT = '#/signed-out';
 
-/** Fetches the signed-in user and the user's permissions for `cluster`. Without `cluster`, it lists the permissions for any cluster. */
+/**
+ * Fetches the signed-in user and the user's permissions for `cluster`. Without `cluster`, the result lists each permission that the user
+ * has for at least one cluster.
+ */
 export function useSession(cluster?: string): UseQueryResult<SessionFacts> {
   return useQuery({
     queryKey: [KEY, cluster],

@@ -18,7 +18,7 @@ const EN = {
   password: 'Password',
   signInWith: (provider: string) => `Sign in with ${provider}`,
   signedOut: 'You are signed out',
-  signedOutWhy: 'This browser keeps none of the etcd values that you viewed.',
+  signedOutWhy: 'The etcd values that you viewed are no longer stored in this browser.',
   sessionOver: 'Your session has ended',
   sessionOverWhy: 'Sign in to continue. The page keeps everything that you typed.',
   newTabWhy: 'The sign-in opens in a new tab. Return to this tab afterwards.',

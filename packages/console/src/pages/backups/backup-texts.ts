@@ -23,7 +23,8 @@ const EN = {
   started: 'Started',
   backingUp: 'Backing up… You may leave this page.',
   backedUp: (name: string) => `Backed up and pinned as ${name}`,
-  mayGoOn: 'If the server received the request, the backup continues and will appear below under its name.',
+  mayGoOn:
+    'If the server received the request, the backup continues. It will then appear below, under the name that you gave it.',
   nameTaken: 'A pin with this name already exists.',
   pins: 'Pins and retention',
   keeps: (rules: string) => `Retention keeps ${rules}.`,

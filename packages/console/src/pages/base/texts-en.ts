@@ -42,7 +42,7 @@ export const TEXTS_EN = {
   noAnswer: 'The server does not respond',
   noAnswerWhy: 'This page shows the last data that it received.',
   noAnswerRemedy:
-    'Check that the command that printed the console link is still running. If that command was `snapshot --ui` or `up --ui` and it has stopped, backups have stopped too.',
+    'The link to this console was printed by an etcd-ops command. Check that this command is still running. If the command was `snapshot --ui` or `up --ui` and it has stopped, backups have stopped too.',
   noServiceRemedy: 'Try again. If the problem persists, contact an admin of this console.',
   refusedByProxy: (status: number) => ({
     title: status === 401 ? 'You are not signed in' : 'The request was refused',
@@ -55,7 +55,7 @@ export const TEXTS_EN = {
   counting: 'counting',
   opening: 'Opening this point in time',
   openingWhy:
-    'The backup is restored to a temporary copy for browsing. This happens only once, and keys then load immediately.',
+    'The backup is restored to a temporary copy for browsing. The copy is made only once. After that, keys load immediately.',
   percent: (value: number) => `${value} %`,
 
   restorableTo: (age: string) => `Restorable to ${age}`,
@@ -163,7 +163,7 @@ export const TEXTS_EN = {
   chooseKeyWhy: 'Its value, changes and history appear here.',
   backToKeys: 'Keys',
   absentThen: 'This key did not exist at this point in time',
-  absentWhy: 'Its history shows when it existed.',
+  absentWhy: 'The history of the key shows when the key existed.',
   form: 'Format',
   forms: { yaml: 'YAML', json: 'JSON', text: 'Text', hex: 'Hex' },
   stored: { text: 'Text', json: 'JSON', protobuf: 'Stored as protobuf', binary: 'Binary', encrypted: 'Encrypted' },

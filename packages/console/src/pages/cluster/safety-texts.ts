@@ -14,11 +14,11 @@ const EN = {
   backlog: {
     safe: {
       title: 'New changes are safe on the backup host',
-      note: 'Changes are still captured, and stay on the disk of the backup host until they can be uploaded. Do not discard that disk, because a restore from the store contains only the uploaded changes.',
+      note: 'etcd-ops still records each change, and keeps it on the disk of the backup host until it can be uploaded. Do not discard that disk, because a restore from the store contains only the uploaded changes.',
     },
     unsafe: {
       title: 'New changes are not safe on the backup host',
-      note: 'Capture is off, paused or lagging. Changes that were not captured exist only in etcd.',
+      note: 'The capture of changes from etcd is turned off, paused or lagging. Changes that were not captured exist only in etcd.',
     },
     unknown: {
       title: 'It is not known whether new changes are safe on the backup host',

@@ -20,7 +20,7 @@ const EN = {
   resume: (value: number) => (value === 0 ? 'Continue' : `Continue with ${count(value, 'change')}`),
   clear: 'Clear',
   lost: (value: number) => `${count(value, 'change')} arrived too fast and ${value === 1 ? 'is' : 'are'} not shown.`,
-  gap: 'etcd compacted its history before this page had read it, so some changes may be missing.',
+  gap: 'etcd compacted some revisions before this page had read them, so some changes may be missing.',
   revision: 'Revision',
   key: 'Key',
   whatHappened: 'Change',

@@ -86,11 +86,11 @@ const EN = {
     compacted: 'etcd has compacted the older versions.',
     cut: 'Older versions are not shown.',
     unknown:
-      'The console could not check whether etcd has older versions. That check needs permission to watch all keys, and works only if the history is short.',
+      'The console could not check whether etcd has older versions. That check needs permission to watch all keys, and works only if etcd keeps few revisions.',
   },
   noHistory: 'etcd has no versions of this key.',
   otherTimeline:
-    'Versions from the backups are not listed, because the backups belong to another timeline. This happens after a restore.',
+    'Versions from the backups are not listed, because the history of the running cluster has diverged from the backups. This happens after a restore.',
 };
 
 export type LiveTexts = typeof EN;

@@ -4,12 +4,13 @@ const EN = {
   tasksTitle: (running: number, failed: number) =>
     `${running === 0 ? 'No tasks' : running === 1 ? '1 task' : `${running} tasks`} running, ${failed === 0 ? 'none' : failed} failed`,
   tasksWhy: 'The last task of each kind, for each cluster.',
-  moreTasks: (count: number) => `${count} older tasks are listed on the pages of their clusters.`,
+  moreTasks: (count: number) =>
+    `${count} older tasks are not shown here. You can find each of them on the page of its cluster.`,
   auditTitle: 'Audit log',
   stored:
-    'The audit log keeps the sign-ins, value reads and changes of all consoles in this fleet for 90 days. Values are never recorded.',
+    'The audit log records who signed in, who read a value and who made a change, in all consoles of this fleet. Entries are kept for 90 days. The values themselves are never recorded.',
   recent:
-    'The audit log lists the sign-ins, value reads and changes since this console started. Values are never recorded.',
+    'The audit log lists who has signed in, read a value or made a change since this console started. The values themselves are never recorded.',
   nothing: 'Nothing is recorded yet.',
   columns: ['Time', 'User', 'Cluster', 'Action', 'Details', 'Outcome'],
   byLink: 'by link',

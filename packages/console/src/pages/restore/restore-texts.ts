@@ -17,7 +17,8 @@ const EN = {
     'The restorer service on each host writes the data directory of that member. All members start with the same data.',
   pool: 'Restorer pool',
   poolOf: (member: string) => `Restorer pool on the host of ${member}`,
-  poolWhy: 'The pool is the ETCD_OPS_RESTORE_POOL of the restorer on that host. It defaults to the member name.',
+  poolWhy:
+    'Enter the value of ETCD_OPS_RESTORE_POOL that is set for the restorer service on that host. This field defaults to the member name.',
   onHost: (member: string, pool: string) => (member === pool ? member : `${member} (${pool})`),
   hostsAfter:
     'When all members are restored, stop the old members, and start etcd on each host from its new directory. If the restore of a member fails, fix the cause and retry only that member on this page. That member will get the same data as the others.',
@@ -71,7 +72,7 @@ const EN = {
   begin: (count: number) => (count === 1 ? 'Restore one member' : `Restore ${count} members`),
   after: 'After the restore, stop the old members, move each directory to its host, and start etcd from it.',
   newCluster:
-    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. The first backup of the restored cluster reports the new ID and pins the last state of the old cluster. Release that pin once the restored cluster works.',
+    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. The first backup of the restored cluster reports the new ID. It also pins the final state of the old cluster, which protects that state from automatic deletion. Release that pin once the restored cluster works.',
   anotherRestore: 'Plan another restore',
   command: 'Equivalent command',
   phases: {
@@ -90,9 +91,9 @@ const EN = {
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from the new directories.',
   goesOn: 'The restore continues if you close this page.',
   survivors: (members: readonly string[]) =>
-    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Use the command above instead of a restore if you can. That command keeps the writes that exist on the surviving members but are missing from the backups.`,
+    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Use the command above instead of a restore if you can. The surviving members may have writes that are missing from the backups, and that command keeps those writes.`,
   stillRuns: (members: readonly string[]) =>
-    `The cluster is still running (${members.join(', ')}). A restore creates a second cluster, without the later writes. If keys were only deleted, undelete them in the running cluster instead.`,
+    `The cluster is still running (${members.join(', ')}). A restore creates a second cluster, which has none of the writes after the chosen point in time. If keys were only deleted, undelete them in the running cluster instead.`,
   start: (member: string) => `Start ${member}`,
   startWhy: 'Check the addresses and certificate paths, and add any other flags that your members use.',
   noStart: 'Start each member with its usual flags, and with its restored directory as --data-dir.',

@@ -13,7 +13,7 @@ const EN = {
   openLast: 'Undo the last change',
   lastTitle: (what: string) => `Undo the last change of ${what}`,
   lastWhy: (revision: number) =>
-    `Returns the key to revision ${revision.toLocaleString('en')}. Writes that changed only the status of an object do not count as changes.`,
+    `Returns the key to revision ${revision.toLocaleString('en')}. Updates that changed only the status field of a Kubernetes object are ignored.`,
   continues: 'This finishes a rollback that was interrupted.',
   actions: { create: 'To restore', revert: 'To revert', delete: 'To delete' },
   equal: 'Unchanged',
@@ -35,11 +35,11 @@ const EN = {
   keep: 'Keep these instead',
   keepNone: 'Plan their deletion again',
   unpinnable:
-    'These backups do not track the running cluster, so its current state cannot be pinned. To roll back anyway, run the command with --no-pin.',
+    'These backups do not receive the changes of the running cluster. The current state therefore cannot be pinned (kept in the backups) before the rollback. To roll back anyway, run the command with --no-pin.',
   typeName: (cluster: string, value: number) => `Type ${cluster} to change ${keys(value)}`,
   button: (value: number) => `Roll back ${keys(value)}`,
-  how: 'The current state is pinned first, so you can undo the rollback. A key that another client changes in the meantime is skipped.',
-  pinning: 'Pinning the current state. The pin may have to wait for the next backup.',
+  how: 'The current state is first pinned (protected from deletion in the backups), so you can undo the rollback. A key that another client changes in the meantime is skipped.',
+  pinning: 'Pinning the current state. This step may have to wait for the next backup.',
   done: (value: number) => `${keys(value)} rolled back`,
   remaining: (value: number) => `Kubernetes has not removed ${keys(value)} yet, because finalizers are pending:`,
   undo: 'Undo this rollback',

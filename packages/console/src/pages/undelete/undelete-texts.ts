@@ -12,7 +12,7 @@ const EN = {
   title: 'Undelete',
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
-  how: 'A key is written only if it has not changed since this plan was made.',
+  how: 'A key is written only if it has not changed since this preview was made.',
   undo: 'The current values stay in the backups, so you can undelete them later on this page.',
   writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keys(all)} written`,
   goesOn: 'Writing continues if you close this page.',
@@ -41,7 +41,7 @@ const EN = {
     `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Compare again when they are gone.`,
   holder: (name: string, finalizers: string) => `${name} blocks the deletion with the finalizer ${finalizers}.`,
   missingReferences: (names: readonly string[]) =>
-    `The restored objects will not work until you undelete or create these missing objects that they refer to: ${names.join(', ')}.`,
+    `The restored objects refer to other objects that are missing, and will not work until you undelete or create the following: ${names.join(', ')}.`,
   changedSince: 'Changed since, and not overwritten',
   lostByOverwriting: 'What will be overwritten',
   andMore: (value: number) => `And ${keys(value)} more. The Keys page shows all differences.`,

@@ -9,7 +9,7 @@ const EN = {
   keep: (count: number): string => (count === 1 ? 'Keep the volume now' : 'Keep the volumes now'),
   how: 'The reclaim policy Retain keeps a volume until its claim is restored. To set the policy yourself, run:',
   kept: (names: string) =>
-    `These volumes are kept with the policy Retain, and applying this plan binds them to their claims: ${names}.`,
+    `These volumes are kept with the policy Retain, which prevents their deletion. The undelete will bind them to their claims again: ${names}.`,
   pending: (names: string) =>
     `The deletion of ${names} is still pending. To cancel it, run the undelete command on this page with \`--cancel-deletion\`.`,
 };

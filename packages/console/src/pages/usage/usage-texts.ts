@@ -8,7 +8,7 @@ const EN = {
   shrank: (bytes: string, moment: string) => `${bytes} less than at ${moment}`,
   same: (moment: string) => `Same size as at ${moment}`,
   sizes: (shown: string, other: string) => `${shown}, compared with ${other}.`,
-  why: 'Sizes count only keys and their current values. The database file is larger, because it also contains older versions and free space.',
+  why: 'These sizes include only the keys and their current values. The database file is larger, because it also contains older versions and free space.',
   estimated: 'Sizes are estimated from a sample of the values, to limit the load on the running cluster.',
   measuring: 'Measuring',
   by: 'Group by',

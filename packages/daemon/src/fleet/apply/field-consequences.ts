@@ -15,7 +15,10 @@ export interface SpecChange {
 type Explain = (change: SpecChange) => LocalizedText[] | Promise<LocalizedText[]>;
 
 const appliesFromNextTask: Explain = () => [
-  { en: 'The services use the new settings starting with their next task.', zh: '各服务从下一个任务起使用新设置。' },
+  {
+    en: 'The services use the new settings for all tasks that start from now on.',
+    zh: '各服务从下一个任务起使用新设置。',
+  },
 ];
 
 /** Explains a change of each field of the spec. The type makes the compiler require an entry for every new field. */
@@ -31,7 +34,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     identityFile === undefined
       ? { en: 'The restorers need this key file on their hosts.', zh: 'restorer 所在的主机上需要有该密钥文件。' }
       : {
-          en: `The restorers no longer read ${identityFile}. If a backup can be decrypted only with a key from this file, the restorers can no longer restore, verify or merge that backup.`,
+          en: `The restorers no longer read ${identityFile}. They can therefore no longer restore, verify or merge any backup that needs a key from this file.`,
           zh: `restorer 不再读取 ${identityFile}。只能用其中密钥打开的备份，缺少这些密钥就无法恢复、验证或合并。`,
         },
   ],
@@ -71,7 +74,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
           zh: '不再压缩该 etcd 的历史；若没有其他程序压缩，历史将持续增长。',
         }
       : {
-          en: 'The fleet compacts older history in etcd once that history is backed up. After that, clients cannot read or watch the compacted revisions.',
+          en: 'The fleet compacts old revisions in etcd, but only after they have been backed up. After that, clients cannot read or watch the compacted revisions.',
           zh: '更早的历史写入存储后即在 etcd 中压缩，此后客户端无法再读取或监听。',
         },
   ],
@@ -105,21 +108,24 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
           zh: '已经完成的接管不会被撤销。',
         }
       : {
-          en: `If this cluster is fenced with the ID ${takeOver}, it takes over the repository once the other daemon or fleet has stopped writing to the repository.`,
+          en: `This cluster may be fenced, which means that it must not write to a repository that another daemon or fleet uses. If the ID of that fence is ${takeOver}, this cluster takes over the repository once the other daemon or fleet has stopped writing.`,
           zh: `若本集群的隔离标识为 ${takeOver}，则在另一个守护进程或多集群部署停止写入后接管该仓库。`,
         },
   ],
   labels: () => [
-    { en: 'Everything that selects clusters by label uses the new labels.', zh: '按标签选择集群的地方将使用新标签。' },
+    {
+      en: 'From now on, label selectors are matched against the new labels.',
+      zh: '按标签选择集群的地方将使用新标签。',
+    },
   ],
   managedBy: ({ before }) => [
     backupOfCluster(before) === undefined
       ? {
-          en: 'This cluster was registered by `cluster add` or `fleet rebuild`. From now on, the file manages it.',
+          en: 'This cluster was registered by `cluster add` or `fleet rebuild`. From now on, this configuration file manages the cluster.',
           zh: '该集群原由 `cluster add` 或 `fleet rebuild` 登记，现改由此文件管理。',
         }
       : {
-          en: 'This cluster was registered by an EtcdBackup resource. From now on, the file manages it, and the Kubernetes operator rejects that resource.',
+          en: 'This cluster was registered by an EtcdBackup resource. From now on, this configuration file manages the cluster, and the Kubernetes operator rejects the EtcdBackup.',
           zh: '该集群原由 EtcdBackup 登记，现改由此文件管理；operator 随后会拒绝该资源。',
         },
   ],
@@ -175,13 +181,13 @@ function explainToggle(field: 'defrag' | 'proof' | 'merging', on: LocalizedText,
 async function explainConnection({ before, after }: SpecChange): Promise<LocalizedText[]> {
   const texts = [
     {
-      en: 'The services reconnect, and continue the existing backups if the new settings lead to the same etcd cluster.',
+      en: 'The services reconnect with the new settings. If they reach the same etcd cluster as before, they continue the existing backups.',
       zh: '各服务将重新连接；若仍是同一个 etcd，则接着原有备份继续。',
     },
   ];
   if (!after.endpoints.some((endpoint) => before.endpoints.includes(endpoint))) {
     texts.push({
-      en: 'All endpoints are replaced. If this is a different etcd cluster, give it a different name, because a repository belongs to one cluster.',
+      en: 'All endpoints are replaced. If the new endpoints belong to a different etcd cluster, give it a different name, because each repository holds the backups of only one cluster.',
       zh: '原有的 endpoint 全部被替换。若这是另一个 etcd，请换一个名称，因为一个备份仓库只属于一个集群。',
     });
   }
@@ -226,7 +232,7 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const texts = [
     after.encryption === undefined
       ? {
-          en: 'New backups are NOT ENCRYPTED, beginning with a full snapshot that the scheduler requests immediately.',
+          en: 'New backups are NOT ENCRYPTED. The scheduler immediately requests the first unencrypted full snapshot.',
           zh: '新的备份不再加密；scheduler 会立即安排一次全量备份。',
         }
       : {
@@ -247,7 +253,7 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
   if (keys !== undefined) {
     texts.push({
-      en: `Earlier backups still need the old key of ${keys.en}. Keep that key, also on the restorers, until those backups are deleted.`,
+      en: `Earlier backups still need the old key of ${keys.en}. Keep that key until those backups are deleted, and leave it installed on the restorer services.`,
       zh: `此前的备份仍需要 ${keys.zh} 的旧密钥。在这些备份删除之前，请保留它，restorer 上也要保留。`,
     });
   }

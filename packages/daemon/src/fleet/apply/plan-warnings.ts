@@ -84,7 +84,7 @@ export function natsWarnings(
   }
   if (isNew) {
     warnings.push({
-      en: 'This NATS has no fleet yet. If it replaces an earlier NATS that also had clusters that are not in this file, run `etcd-ops fleet rebuild` for each backup store of those clusters.',
+      en: 'This NATS has no fleet yet. If it replaces an earlier NATS, that NATS may have had clusters that are not in this file. To register them again, run `etcd-ops fleet rebuild` for each backup store of those clusters.',
       zh: '该 NATS 上还没有任何集群。若它取代了另一个 NATS，且有集群不在此文件中，请对其所在的每个存储执行 `etcd-ops fleet rebuild`。',
     });
   }

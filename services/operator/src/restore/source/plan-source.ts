@@ -55,7 +55,9 @@ export async function planFromSource(run: TaskRun): Promise<PlannedState> {
     // These errors get their own advice, because their usual advice refers to an EtcdBackup.
     if (isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw new TaskWaits(`${error.message}.`);
     if (!isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
-    throw new TaskFailure(`${error.message}. Name a Secret with its private key in restore.source.identity.`);
+    throw new TaskFailure(
+      `${error.message}. Put the private key of the backups into a Secret, and name that Secret in restore.source.identity.`,
+    );
   }
 }
 

@@ -15,7 +15,8 @@ import { restoredRepository } from './restored-repository.ts';
 import type { Repository } from './source-access.ts';
 import { serviceEndpoint, taskCredentials } from './task-credentials.ts';
 
-const NOT_SAVED = 'Its current data will remain only on its volumes, and its clients must be restarted.';
+const NOT_SAVED =
+  'The current data of the StatefulSet will remain only on its volumes, and its clients must be restarted.';
 
 interface PlannedTarget {
   target: NonNullable<TaskPlan['target']>;
@@ -36,7 +37,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   const etcd = `the etcd of the backup ${backupName}, which is at ${own.endpoints.join(', ')}`;
   if (target === 'OtherCluster') {
     throw new TaskFailure(
-      `The StatefulSet ${name} is not ${etcd}. With restore.source, backupName names the EtcdBackup of the StatefulSet itself. Leave out backupName if the StatefulSet has no EtcdBackup.`,
+      `The StatefulSet ${name} is not ${etcd}. When restore.source is set, backupName must name the EtcdBackup of the StatefulSet itself, not that of the source. Leave out backupName if the StatefulSet has no EtcdBackup.`,
     );
   }
   const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
@@ -72,7 +73,7 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
   }
   if (etcd?.tls === undefined && usesTls(run, found)) {
     throw new TaskFailure(
-      `${name} uses TLS. Set the certificates for the check of the restored etcd in restore.etcd.tls.`,
+      `${name} uses TLS. The task needs certificates to check the restored etcd. Set them in restore.etcd.tls.`,
     );
   }
   await serviceEndpoint(run, found);
@@ -107,7 +108,7 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
   const brought = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
   if ((auth ?? maintenanceAuth) !== undefined) return [brought];
   if (tls?.certFile !== undefined) return [`${brought} The client certificate must name one of these users.`];
-  const keep = 'With restore.keepPassword: true, that user gets the password of your Secret.';
+  const keep = 'With restore.keepPassword: true, the user that you set gets the password from your Secret.';
   throw backupName === undefined
     ? new TaskFailure(`${brought} Set one of these users in restore.etcd.auth. ${keep}`)
     : new TaskWaits(`${brought} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
