@@ -59,7 +59,9 @@ describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
     ]);
     const unchecked = await verify('--then', 'echo "$ETCDCTL_ENDPOINTS"; exit 3');
     expect([unchecked.exitCode, unchecked.stderr]).toEqual([11, expect.stringMatching(/^http:\/\/127\.0\.0\.1:/m)]);
-    expect((await runCli(['status', ...repository])).stdout).toMatch(/did not produce a working copy.*exited with code 3/s);
+    expect((await runCli(['status', ...repository])).stdout).toMatch(
+      /did not produce a working copy.*exited with code 3/s,
+    );
 
     await etcd.etcdctl('put', 'answer', '43');
     expect((await backUp()).exitCode).toBe(0);

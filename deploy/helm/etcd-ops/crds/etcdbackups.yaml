@@ -120,7 +120,7 @@ spec:
                       type: object
                       properties:
                         secretName:
-                          description: "A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used."
+                          description: A Secret in the format that cert-manager uses. It can contain a CA certificate (`ca.crt`), a client certificate with its private key (`tls.crt` and `tls.key`), or both.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
@@ -283,7 +283,7 @@ spec:
                   required:
                     - name
                 suspend:
-                  description: Pauses backups, maintenance, retention and tasks while it is true. Existing backups are kept.
+                  description: If true, pauses backups, maintenance, retention and tasks. Existing backups are kept.
                   type: boolean
                 schedule:
                   default: "@daily"
@@ -316,18 +316,18 @@ spec:
                     - gzip
                     - zstd
                 retention:
-                  description: "The retention policy. Default: keeps 240 full snapshots and every revision since the oldest of them, and at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions."
+                  description: The retention policy. By default, 240 full snapshots are kept, with every revision since the oldest of them. The default also keeps at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.
                   type: object
                   properties:
                     pointInTimeWindow:
-                      description: Keeps every revision of this period restorable, for example 7d.
+                      description: How far back every revision stays restorable, for example 7d.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
                           message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                     keepWithin:
-                      description: Keeps every full snapshot of this period, for example 4w.
+                      description: Keeps every full snapshot that is newer than this age, for example 4w.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -386,18 +386,18 @@ spec:
                             - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
                               message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                     compaction:
-                      description: "Compacts the older history of etcd once it has been backed up. Default: never."
+                      description: "Compacts old revisions in etcd, but only after they have been backed up. Default: never."
                       type: object
                       properties:
                         keep:
-                          description: The period of history that etcd keeps, for example 1h.
+                          description: How long etcd keeps old revisions before they are compacted, for example 1h.
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
                               message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                         keepRevisions:
-                          description: The number of revisions that etcd keeps. If `keep` is also set, the longer history is kept.
+                          description: The number of revisions that etcd keeps. If `keep` is also set, the setting that keeps more revisions applies.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -406,7 +406,7 @@ spec:
                         - rule: "((has(self.keep) ? 1 : 0) + (has(self.keepRevisions) ? 1 : 0)) > 0"
                           message: set keep or keepRevisions
                 proof:
-                  description: "Scheduled test restores, whose result is compared with etcd. Default: daily, and after the first full snapshots."
+                  description: Scheduled test restores, which restore a backup and compare the data with etcd. By default, they run daily, and also after the first full snapshots of a new backup.
                   type: object
                   properties:
                     enabled:
@@ -421,11 +421,11 @@ spec:
                         - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
                           message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                 encryption:
-                  description: Encrypts the backups before they leave the pods.
+                  description: Encrypts the backups in the etcd-ops pods, before they are uploaded.
                   type: object
                   properties:
                     recipients:
-                      description: Public age keys, in addition to those of the store.
+                      description: Public keys for age encryption. They are used in addition to the keys in the EtcdStore.
                       minItems: 1
                       maxItems: 10
                       type: array
@@ -436,7 +436,7 @@ spec:
                           - rule: self.matches(r'^age1[0-9a-z]+$')
                             message: write a public age key, which begins with age1
                     identity:
-                      description: The private age key with which test restores and tasks decrypt the backups.
+                      description: The private key for age encryption. Test restores and EtcdTasks use it to decrypt the backups.
                       type: object
                       properties:
                         secretName:
@@ -486,7 +486,7 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
-                      description: The timeline of the restorable range. A new timeline begins when the history of etcd diverges, for example after a restore.
+                      description: The number of the backup history (timeline) that contains the restorable revisions. A new timeline begins when the history of etcd diverges, for example after a restore.
                       format: int64
                     fromRevision:
                       type: integer
@@ -513,7 +513,7 @@ spec:
                     - fromRevision
                     - toRevision
                 provenRevision:
-                  description: The revision up to which a test restore matched the hash recorded from etcd.
+                  description: "The revision up to which the backups are verified: the data of a test restore matched a hash that etcd had reported."
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
@@ -523,7 +523,7 @@ spec:
                   type: string
                   format: date-time
                 lag:
-                  description: The age of the oldest change that may not be uploaded yet. Absent if unknown.
+                  description: The age of the oldest change that might still be missing from the backups. Absent if unknown.
                   type: string
                 lagRevisions:
                   description: The number of revisions that are not uploaded yet. Absent if unknown.

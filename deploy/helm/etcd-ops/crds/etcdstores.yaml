@@ -130,7 +130,7 @@ spec:
                           message: write a name of lower-case letters, digits, dashes and dots
                       description: A Secret in the namespace of this resource.
                     podIdentity:
-                      description: Use the cloud identity of the services' pods. Only for stores in the operator's namespace.
+                      description: Authenticates with the cloud identity of the etcd-ops pods. This is allowed only for an EtcdStore in the operator's namespace.
                       type: boolean
                       enum:
                         - true
@@ -139,7 +139,7 @@ spec:
                       message: set either secretName or podIdentity
                   description: How the services authenticate to the store.
                 encryption:
-                  description: Encrypts all backups in this store before they leave the pods.
+                  description: Encrypts all backups for this store in the etcd-ops pods, before they are uploaded.
                   type: object
                   properties:
                     recipients:
@@ -152,7 +152,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches(r'^age1[0-9a-z]+$')
                             message: write a public age key, which begins with age1
-                      description: The public age keys to which backups are encrypted. Any one of their private keys can decrypt every backup.
+                      description: The public age keys to which backups are encrypted. Each of the matching private keys can decrypt every backup by itself.
                   required:
                     - recipients
                 allowedNamespaces:

@@ -60,7 +60,7 @@ spec:
               type: object
               properties:
                 backupName:
-                  description: The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup of the StatefulSet itself, or omit this field if it has none.
+                  description: The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet. Omit this field if that StatefulSet has no EtcdBackup.
                   type: string
                   maxLength: 253
                   x-kubernetes-validations:
@@ -94,28 +94,28 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the last revision that is known to have been written at or before this time.
+                          description: Selects the newest revision that was certainly written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: Selects the last revision before the most recent deletion of this key.
+                          description: Selects the revision just before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: Selects the last revision before the most recent deletion of keys with this prefix.
+                          description: Selects the revision just before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the point in time. Default: the newest timeline."
+                          description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -136,7 +136,7 @@ spec:
                   type: object
                   properties:
                     all:
-                      description: Tests all backups instead of only the newest backup chains.
+                      description: Tests all backups. By default, only the newest full snapshots and their deltas are tested.
                       type: boolean
                 undelete:
                   description: Writes deleted keys back into the running etcd.
@@ -213,28 +213,28 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the last revision that is known to have been written at or before this time.
+                          description: Selects the newest revision that was certainly written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: Selects the last revision before the most recent deletion of this key.
+                          description: Selects the revision just before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: Selects the last revision before the most recent deletion of keys with this prefix.
+                          description: Selects the revision just before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the point in time. Default: the newest timeline."
+                          description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -361,28 +361,28 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the last revision that is known to have been written at or before this time.
+                          description: Selects the newest revision that was certainly written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: Selects the last revision before the most recent deletion of this key.
+                          description: Selects the revision just before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: Selects the last revision before the most recent deletion of keys with this prefix.
+                          description: Selects the revision just before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the point in time. Default: the newest timeline."
+                          description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -487,9 +487,9 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 200
-                          description: "The name of the repository: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon."
+                          description: The name of the repository. If an EtcdBackup wrote the backups, this is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote them, this is its `--cluster-name`.
                         store:
-                          description: "The EtcdStore that contains the repository. An EtcdStore in another namespace gives access only to the repositories of this namespace. Default: the EtcdStore `default` in the operator's namespace."
+                          description: "The EtcdStore that contains the repository. If the EtcdStore is in another namespace, the task can read only the backups that belong to the task's own namespace. Default: the EtcdStore `default` in the operator's namespace."
                           type: object
                           properties:
                             name:
@@ -532,7 +532,7 @@ spec:
                       required:
                         - repository
                     etcd:
-                      description: How a task without backupName reaches the restored etcd to check it.
+                      description: How the task connects to the restored etcd to check it. Used only if backupName is not set.
                       type: object
                       properties:
                         service:
@@ -560,7 +560,7 @@ spec:
                           type: object
                           properties:
                             secretName:
-                              description: "A Secret in the format of cert-manager: `ca.crt`, and `tls.crt` with `tls.key`. Keys that are missing from the Secret are not used."
+                              description: A Secret in the format that cert-manager uses. It can contain a CA certificate (`ca.crt`), a client certificate with its private key (`tls.crt` and `tls.key`), or both.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
@@ -633,7 +633,7 @@ spec:
                             - rule: has(self.cert) == has(self.key)
                               message: cert and key must be set together
                         auth:
-                          description: A user of the restored state with the role `root`.
+                          description: An etcd user that exists in the backup and has the role `root`.
                           type: object
                           properties:
                             username:
@@ -666,7 +666,7 @@ spec:
                           required:
                             - password
                     to:
-                      description: "The point in time to restore. Default: the latest state. While the EtcdBackup reports that etcd started without its data, the default is the state before that loss."
+                      description: "The point in time to restore. Default: the latest state. If the EtcdBackup currently reports that etcd lost its data and started empty, the default is the state before that loss."
                       type: object
                       properties:
                         revision:
@@ -676,28 +676,28 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the last revision that is known to have been written at or before this time.
+                          description: Selects the newest revision that was certainly written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
-                          description: Selects the last revision before the most recent deletion of this key.
+                          description: Selects the revision just before the most recent deletion of this key.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         beforeDeletePrefix:
-                          description: Selects the last revision before the most recent deletion of keys with this prefix.
+                          description: Selects the revision just before the most recent deletion of keys with this prefix.
                           type: string
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects the revision of a pin, given by its name, its id or the last eight digits of its id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
                               message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "The timeline of the point in time. Default: the newest timeline."
+                          description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -708,10 +708,10 @@ spec:
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: a pin has its own timeline; leave timeline out
                     allowOtherCluster:
-                      description: Allows replacing the data of a StatefulSet that is not the etcd cluster from which the backup is taken.
+                      description: Allows the restore even if the StatefulSet runs a different etcd cluster than the one that was backed up.
                       type: boolean
                     keepPassword:
-                      description: If true, the users named in the EtcdBackup or in restore.etcd keep the passwords from their Secrets. If false, they get the passwords of the restored state. By default, they also get the passwords of the restored state, and the summary of the plan warns if those differ from the Secrets.
+                      description: Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset and the passwords differ, status.plan.summary also shows a warning.
                       type: boolean
                     jobs:
                       description: The resources and scheduling of the Jobs that write to the volumes.
@@ -765,7 +765,7 @@ spec:
                           additionalProperties:
                             type: string
                     replicas:
-                      description: "The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`."
+                      description: "The number of members. Default: the number of replicas of the StatefulSet. If the StatefulSet is scaled to 0, the default is the number of members in its `--initial-cluster`."
                       type: integer
                       minimum: 1
                       maximum: 9
@@ -889,7 +889,7 @@ spec:
                   required:
                     - podName
                 unpin:
-                  description: Accepts a data loss or a deletion. This releases the pin that protects the earlier state, and clears the alarm.
+                  description: Confirms that a reported data loss or deletion does not need to be undone. This clears the alarm, and releases the pin that protects the earlier state from automatic deletion.
                   type: object
                   properties:
                     pin:
@@ -902,7 +902,7 @@ spec:
                   required:
                     - pin
                 removeOldData:
-                  description: Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet, which keeps running.
+                  description: Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet. The StatefulSet keeps running.
                   type: object
                   properties:
                     statefulSetName:
@@ -924,7 +924,7 @@ spec:
                           - rule: self.matches(r'^(before-)?restore-[0-9a-f]{8}([.]part)?$')
                             message: write a name such as before-restore-0123abcd
                     replicas:
-                      description: "The number of members. Default: the replicas of the StatefulSet or, if it is scaled to 0, the members in its `--initial-cluster`."
+                      description: "The number of members. Default: the number of replicas of the StatefulSet. If the StatefulSet is scaled to 0, the default is the number of members in its `--initial-cluster`."
                       type: integer
                       minimum: 1
                       maximum: 9
@@ -1015,7 +1015,7 @@ spec:
                   maximum: 2147483647
                   format: int64
                 ttlSecondsAfterFinished:
-                  description: "The task is deleted this many seconds after it has finished. Its pins and backups are kept. Default: never."
+                  description: "The task is deleted this many seconds after it has finished. Any pins and backups that the task created are kept. Default: never."
                   type: integer
                   minimum: 0
                   maximum: 2147483647
@@ -1067,15 +1067,15 @@ spec:
                       description: The value of the annotation etcd-ops.io/approve that approves this plan.
                     summary:
                       type: string
-                      description: The plan in a few sentences.
+                      description: A summary of what the task will do.
                     timeline:
-                      description: The timeline of the target revision.
+                      description: The backup history (timeline) that contains the target revision.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
                       format: int64
                     revision:
-                      description: The revision that the task goes back to.
+                      description: The revision whose data the task restores.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -1124,10 +1124,10 @@ spec:
                       items:
                         type: string
                     confirmation:
-                      description: A token by which the restorer service recognises this plan.
+                      description: A token that identifies the planned changes to the restorer service.
                       type: string
                     target:
-                      description: Whether the StatefulSet is the etcd that the backup is taken from.
+                      description: Whether the StatefulSet runs the etcd cluster that was backed up.
                       type: string
                       enum:
                         - SameCluster
@@ -1213,7 +1213,7 @@ spec:
                       description: Whether the passwords in the restored state differ from the passwords in the Secrets.
                       type: boolean
                     findings:
-                      description: The warnings about the restored state, with ids that never change.
+                      description: The warnings about the restored data. Each kind of warning has a stable id.
                       type: array
                       items:
                         type: object
@@ -1228,7 +1228,7 @@ spec:
                           - id
                           - message
                     v2Keys:
-                      description: The first key names in etcd's v2 store, which a restore drops. Empty if the names are unknown.
+                      description: The names of the first few keys in etcd's v2 store. A restore discards the v2 store. Empty if the names are unknown.
                       type: array
                       items:
                         type: string
@@ -1238,7 +1238,7 @@ spec:
                       items:
                         type: string
                     alsoRemoved:
-                      description: Other lost members that a replacement removes.
+                      description: Other lost members that are also removed from the cluster when this member is replaced.
                       type: array
                       items:
                         type: string
@@ -1297,7 +1297,7 @@ spec:
                     - id
                     - summary
                 step:
-                  description: The current step of a restore or a replacement. After an interruption, the task continues with this step.
+                  description: The current step of a restore or a member replacement. After an interruption, the task continues with this step.
                   type: string
                   enum:
                     - Probe
@@ -1314,19 +1314,19 @@ spec:
                   type: string
                   format: date-time
                 failure:
-                  description: Why a restore or a replacement is being aborted.
+                  description: Why a restore or a member replacement is being aborted.
                   type: string
                 progress:
                   description: The progress of the current step.
                   type: string
                 raisedRevision:
-                  description: The bumped revision with which the restored etcd starts.
+                  description: The revision with which the restored etcd starts, after the revision bump.
                   type: integer
                   minimum: 1
                   maximum: 9007199254740991
                   format: int64
                 joining:
-                  description: The member that a replacement has added.
+                  description: The new member that the task has added in place of the old member.
                   type: object
                   properties:
                     memberId:
@@ -1343,7 +1343,7 @@ spec:
                   type: object
                   properties:
                     timeline:
-                      description: The timeline of the revision.
+                      description: The backup history (timeline) that contains the revision.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -1364,7 +1364,7 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     freeBytes:
-                      description: The free disk space on the fullest restored volume after etcd has started.
+                      description: The free disk space after etcd has started, on the restored volume that has the least.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991

@@ -31,7 +31,10 @@ test(
 
     expect(await oracle.verdict()).toMatchObject({
       claims: 3,
-      findings: [expect.stringMatching(/^the status .* s old/), expect.stringContaining('cannot decrypt the newest backup')],
+      findings: [
+        expect.stringMatching(/^the status .* s old/),
+        expect.stringContaining('cannot decrypt the newest backup'),
+      ],
     });
     expect((await ofOther.verdict()).findings).toEqual([expect.stringContaining('never had')]);
   },
