@@ -73,6 +73,9 @@ test('clusters with full streams stay within the budget, leave memory to a healt
   await addTwins(fixture, proxy.url, 2 * MIB);
   await using watcher = await fixture.startWatcher({}, undefined, { memoryBytes: 20 * MIB });
   await untilAllWatch(watcher);
+  // etcd syncs a new watch within 100 ms. Until then it would send the whole burst as one response, which each watch reads in its turn.
+  await put(busy, 1);
+  await eventually(async () => (await watcher.metric('watcher_captured_revision')) === 1 + 2 * TWINS.length);
   // The five frames in flight alone would exceed the 4 MiB for buffers.
   await burst(busy, 12, { valueBytes: 900_000, writers: 1 });
   const isBlocked = (name: string) => watcher.log.some((line) => line.includes(name) && line.includes('is full'));
@@ -84,7 +87,7 @@ test('clusters with full streams stay within the budget, leave memory to a healt
   expect(proxy.bytesDown).toBeLessThan(35 * MIB);
 
   for (const name of TWINS) await ensureEventStream(fixture.bus, name, { bytesMax: 64 * MIB });
-  await eventually(async () => (await watcher.metric('watcher_captured_revision')) === 2 + 13 * TWINS.length);
-  for (const name of TWINS) expect((await capturedRows(fixture.bus, name)).size).toBe(12);
+  await eventually(async () => (await watcher.metric('watcher_captured_revision')) === 2 + 14 * TWINS.length);
+  for (const name of TWINS) expect((await capturedRows(fixture.bus, name)).size).toBe(13);
   expect(await watcher.metric('watcher_starts_total', { cause: 'gap' })).toBe(0);
 });
