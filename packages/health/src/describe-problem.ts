@@ -52,7 +52,7 @@ const SENDS_REQUESTS = new Set([
   'usage',
 ]);
 
-/** Returns a function that selects, from the connection flags of a daemon or fleet, those that a suggested command accepts. */
+/** Returns a function that filters the connection flags of a daemon or fleet. It keeps the flags that a suggested command accepts. */
 export function fleetReach(flags: readonly string[]): (command: readonly string[]) => string[] {
   const isOfOps = (index: number): boolean =>
     [flags[index - 1], flags[index]].some((word) => word?.startsWith('--nats-ops-'));

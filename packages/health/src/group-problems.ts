@@ -39,7 +39,8 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
 }
 
 /**
- * Returns the store that a failure is about. A failed copy is blamed on its destination, unless the cluster's own store has the same error.
+ * Returns the store that caused a failure. If a copy failed, that is the copy's destination, unless the cluster's primary store has the
+ * same error.
  */
 function failedStore({ code, of = '' }: { code: string; of?: string }, stores: Stores): StoreLocation | undefined {
   const { store, storeOutage, destinations, failures = [] } = stores;

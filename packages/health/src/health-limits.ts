@@ -10,7 +10,7 @@ export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
  * this.
  */
 export const UNSTORED_MS = 3 * MINUTE_MS;
-/** If the capture lags by less than this, NATS is assumed to accept writes. */
+/** NATS is assumed to accept writes as long as the captured changes lag behind etcd by less than this. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
 /** Delay at which a full snapshot is overdue. It may start an hour after its scheduled time, and take another hour. */
 export const FULL_LATE_MS = 120 * MINUTE_MS;
@@ -40,13 +40,13 @@ export function copyLimitMs(periodMs: number): number {
  */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 /**
- * How long a reader of old backups may delay their deletion before a problem is reported. The limit is normally `ms`. It drops to
- * `withFullsMs` once `fulls` expired snapshots are waiting to be deleted.
+ * Retention does not delete old backups while they are being read. This is how long that delay may last before a problem is reported. The
+ * limit is normally `ms`, and drops to `withFullsMs` once the number of expired snapshots reaches `fulls`.
  */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
 /**
- * How long a NATS node may lag before it is reported. An alert about a node that is down has the same delay, so that the metric clears
- * between the nodes of a rolling restart.
+ * How long a NATS node may lag before it is reported. The alert for a node that is down is delayed by the same time. During a rolling
+ * restart, this lets the metric return to normal before the next node restarts.
  */
 export const NATS_NODE_MS = MINUTE_MS;
 /** How long before a certificate expires the warning begins. The alert rule `EtcdOpsCertificateExpires` has the same limit. */

@@ -34,7 +34,7 @@ const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number)
     report?.undelivered === undefined ? 'unknown' : report.undelivered.length === 0 ? 'yes' : 'no',
 };
 
-/** Returns the state of each invariant. A problem can make it false or unknown, but only evidence makes it true. */
+/** Returns whether each invariant (health check) holds. A problem can make it false or unknown. It is true only with positive evidence. */
 export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
   const rules = problems.map(ruleOf);
   const judge = (id: InvariantId): Truth => {
@@ -59,7 +59,7 @@ export function unconfigured(facts: HealthFacts): InvariantId[] {
   return INVARIANT_IDS.filter((id) => isOff[id]);
 }
 
-/** Returns a problem for each false invariant that none of the problems explains. */
+/** Returns an additional problem for each failed health check (invariant) that the existing problems do not explain. */
 export function unexplained(invariants: Invariants, problems: readonly HealthProblem[]): HealthProblem[] {
   const explained = new Set(problems.map(ruleOf).map(({ breaks, explains }) => breaks ?? explains));
   return INVARIANT_IDS.filter((id) => invariants[id] === 'no' && !explained.has(id)).map((invariant) => ({
@@ -102,7 +102,7 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
   return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
-/** Combines the caller's scan of the repository with the services' scan. Only the services know which backups should be there. */
+/** Combines the caller's scan of the repository with the services' scan. The latter is needed to notice backups that have gone missing. */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);
   const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
@@ -143,8 +143,8 @@ function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
   const end = repository?.restorable;
   if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
-    // The store has a higher revision than the watcher reports. That is harmless if the report predates the upload, but not if the report
-    // is clearly later.
+    // The store has a higher revision than the watcher reports. That is harmless if the watcher reported before the upload. A report that
+    // is clearly later than the upload should have included that revision.
     if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
     if (end.timeline > timeline) return 'unknown';
   }
@@ -158,8 +158,8 @@ function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   if (compared.rows === 'other') return 'no';
   // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.
   if (compared.ahead === 0) return 'yes';
-  // The store does not show when the first missing change was made. If the active daemon saw etcd still at the backups' last revision, the
-  // change was made after the time in that daemon's record.
+  // etcd is ahead of the backups, and the store does not show since when. But the active daemon's record may show that etcd was still at
+  // the last backed-up revision. In that case, etcd has moved ahead only after the time in that record.
   const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
   const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
   return compared.rows === 'same' && nowMs - Math.max(end.timeMs, quietMs) <= limitMs ? 'yes' : 'unknown';

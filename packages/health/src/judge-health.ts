@@ -100,7 +100,7 @@ function judgeEtcd(
   const endpoints = asked?.facts.endpoints ?? [];
   if (endpoints.some(({ status }) => status !== undefined) || asked?.facts.elsewhere !== undefined) {
     const { problemsSince = {} } = report?.capture?.etcd ?? {};
-    // In a split brain, the watcher's format has only the member names of each side, so their revisions and writes are added here.
+    // The watcher's report of a split brain has only the member names of each side. Add each side's revisions and writes here.
     const states = asked!.facts.sides?.map(outlineOf) ?? [];
     return judgeMembers({ ...describeEtcd(asked!), problemsSince }).map((problem) =>
       problem.id === 'split' ? { ...problem, facts: { ...problem.facts, states } } : problem,

@@ -29,8 +29,8 @@ export class Backlog {
   }
 
   /**
-   * Returns whether an upload attempt is due. Normally an `UnflushedMark` must show that there may be a backlog. Versions up to 0.8 left no
-   * such mark, so the host that was active last makes an attempt even without the mark.
+   * Returns whether it is time to try to upload the backlog. Normally this requires an `UnflushedMark`, which records that there may be a
+   * backlog. Versions up to 0.8 did not write that mark, so the most recently active host tries even if the mark is missing.
    */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);

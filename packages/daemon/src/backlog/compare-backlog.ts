@@ -22,8 +22,8 @@ export interface BacklogComparison {
 type Row = [key: Buffer, value: Buffer];
 
 /**
- * Returns whether every row of the backlog is already in the stored deltas, byte for byte. Comparing revision numbers is not enough,
- * because a restored etcd gives the same numbers to different changes.
+ * Returns whether the stored deltas already contain every change in the backlog, byte for byte. Comparing revision numbers is not enough,
+ * because a restored etcd reuses revision numbers for different changes.
  * @throws EtcdOpsError BUS_..., STORE_..., IDENTITY_MISSING, DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
  */
 export async function isBacklogStored(bus: Bus, options: BacklogComparison): Promise<boolean> {

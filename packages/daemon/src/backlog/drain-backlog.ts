@@ -15,8 +15,8 @@ export interface DrainOptions extends DiscardOptions {
   /** Whether this host was the last to write to the repository. If not, the backlog is first compared with the backups. */
   wroteLast: boolean;
   /**
-   * Whether the backlog may be uploaded. If false, the backlog is discarded if the backups already have its revisions. Otherwise it is left
-   * for the daemon that is about to become active on this host.
+   * Whether the backlog may be uploaded. A backlog that may not be uploaded is discarded if the backups already have its revisions. If they
+   * do not, the backlog is kept for the daemon that is about to become active on this host.
    */
   mayStore: boolean;
   signal: AbortSignal;
@@ -43,8 +43,8 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
     return true;
   }
   if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
-  // Register the current spec, because fencing protects only the store of a registered cluster, and the settings may have changed since the
-  // last start.
+  // Fencing protects a store only if the store is in a registered cluster's configuration. The configuration may have changed since the
+  // daemon last started, so register it again.
   await applyClusters(bus, [spec], () => false);
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
@@ -59,7 +59,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
 }
 
 export interface Evidence {
-  /** Whether this host captured the backlog itself, according to the writer record with the backlog's writer id. */
+  /** Whether this host captured the backlog. The repository records which host used each daemon ID (writer ID). */
   isSameHost: boolean;
   isOtherActive: boolean;
   /** How this host's etcd compares with the end of the backups. */

@@ -47,8 +47,7 @@ export async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
 }
 
 /**
- * Returns whether the backups already have the revisions of the backlog, so that uploading the backlog could only duplicate or contradict
- * the backups.
+ * Returns whether the backups already have the revisions of the backlog. If they do, an upload would either duplicate or contradict them.
  */
 export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
   return verdict === 'covered' || verdict === 'contradicts';

@@ -4,8 +4,8 @@ import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
 /**
- * How long to wait for the second NATS connection. This is usually enough for the console to show the running clusters from its first
- * request on.
+ * How long to wait for the second NATS connection. The connection is usually ready within this time, so the console can show live etcd data
+ * as soon as it starts serving.
  */
 const WAIT_MS = 10_000;
 

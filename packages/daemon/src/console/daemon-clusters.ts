@@ -9,7 +9,7 @@ import { UsageError } from '@etcd-ops/texts';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
 /**
- * What the console may do in a daemon's clusters, and which flags to put into the commands that the console suggests. The CLI supplies this
+ * The console's permissions for a daemon's clusters, and the flags for the commands that the console suggests. The CLI supplies this
  * object.
  */
 export interface ClusterAccess {

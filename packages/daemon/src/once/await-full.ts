@@ -40,7 +40,8 @@ interface AwaitFullOptions {
 
 /**
  * Waits for a full snapshot that includes `head`, the cluster's revision at the time of the call. A snapshot that is already in progress
- * may end below that revision. The queue rejects a second request during that snapshot, so the request is repeated until it is accepted.
+ * may not include that revision. The task queue rejects new requests until that snapshot finishes, so this function repeats its request
+ * until the queue accepts it.
  */
 export async function awaitFull(
   { ask, newest, newestUnlessBusy, readAttempt }: FullTasks,
@@ -91,9 +92,9 @@ export async function awaitFull(
 }
 
 /**
- * Returns whether the failure must belong to a routine snapshot that the services requested themselves, so that the user's request may
- * still succeed. Two failures affect only routine snapshots. One is a missing repository. The other is a lack of disk space, because a
- * snapshot for a recovery may use more of the disk.
+ * Returns whether the error can only come from a routine snapshot, which the services request themselves. In that case, the snapshot that
+ * the user requested may still succeed. Two errors affect only routine snapshots: a missing repository, and a lack of disk space. (A
+ * snapshot for a recovery is allowed to use more of the disk.)
  */
 function sparesRequest({ code, facts }: EtcdOpsError): boolean {
   return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');

@@ -87,8 +87,8 @@ async function isWrittenByOther({ cluster: { name: cluster, store: place }, sign
 }
 
 /**
- * Saves the safety snapshot in the state directory instead of the repository. The active daemon may be backing up the very member that is
- * to be repaired, so a repository that is in use must not block the repair.
+ * Saves the safety snapshot in the state directory instead of the repository. This lets a repair proceed while another daemon holds the
+ * repository. That daemon may even be backing up the member that needs the repair.
  */
 async function keepLocally(once: OnceOptions, { onKeptLocally }: BackupFirstOptions): Promise<TakenFull> {
   const bucket = resolve(once.stateDir, 'safety-backups');

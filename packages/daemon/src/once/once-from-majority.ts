@@ -12,8 +12,8 @@ import { runOnce, type OnceOptions } from './run-once.ts';
  */
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
-  // Compare the members here, although the uploader also compares them. The uploader hashes only small databases, and can use only the
-  // endpoints that it was given.
+  // The uploader also compares the members' hashes, but only for small databases, and only at the endpoints that it was given. So compare
+  // the members here as well.
   const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (majority === undefined) return await runOnce(options);
   logger.warn(
@@ -39,8 +39,8 @@ export async function runOnceFrom(endpoints: readonly string[], options: OnceOpt
 }
 
 /**
- * Saves the cluster's settings in the repository again, with all endpoints. The snapshot has just saved the settings with only the
- * endpoints that were chosen for it. A failure does no lasting harm, since the next full snapshot also saves the settings.
+ * Saves the cluster's settings in the repository again, with the complete list of endpoints. The snapshot has just saved settings that list
+ * only the endpoints from which it was taken. A failure here does no lasting harm, because the next full snapshot saves the settings again.
  */
 async function recordAllEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
   await using store = await openStore(cluster.store);

@@ -46,7 +46,7 @@ const POLL_MS = 50;
 /** Timeout for the watch to reach the revision of the full snapshot. After a timeout, the next run captures the missing changes. */
 const CATCH_UP_TIMEOUT_MS = 30_000;
 const FIRST_FULL_GRACE_MS = 10_000;
-/** How long another process may take to accept requests after it has locked the state directory. */
+/** How long to wait for another process that has locked the state directory to start accepting requests. */
 const START_GRACE_MS = 15_000;
 
 export interface OnceOptions {
@@ -192,8 +192,8 @@ async function runAlone(
 }
 
 /**
- * Returns a function that requests the snapshot. For a cluster's first backup, the returned function makes no request during a grace
- * period. The watcher requests the first snapshot itself, so a second request would create a duplicate.
+ * Returns a function that requests the snapshot. If the cluster has no backup yet, the watcher requests a snapshot itself. The returned
+ * function then does nothing during a grace period, because a second request would create a duplicate.
  */
 function askUnlessFirst(bus: Bus, cluster: string, isFirst: boolean): () => Promise<string> {
   const startedMs = performance.now();
@@ -274,9 +274,9 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
 }
 
 /**
- * Marks the writer record as ended after a single backup without deltas. The uploader writes a writer record that is valid for a few
- * minutes. In a daemon, the watcher renews and ends that record, but no watcher runs here. Unless it is ended, the record blocks the next
- * backup from another host or container until it expires.
+ * Releases the lease on the repository after a one-off backup without deltas. The lease is the writer record that the uploader has stored,
+ * and is valid for a few minutes. Normally the watcher releases it, but no watcher runs here. An unreleased lease would block backups from
+ * other hosts or containers until it expires.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
   const signal = responseTimeout(LEAVE_TIMEOUT_MS);

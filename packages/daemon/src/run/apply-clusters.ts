@@ -3,8 +3,11 @@ import type { DesiredFleet } from '../fleet/apply/observe-fleet.ts';
 import { reconcileFleet, type ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 
 /**
- * Registers a daemon's clusters in NATS, and removes the unlisted clusters for which `isOurs` is true. If a stream contains more data than
- * its new limit allows, it keeps the old limit. An error would stop this daemon, which may be the one that has to upload that data.
+ * Registers a daemon's clusters in NATS. It also removes each registered cluster that is not in the given list, if `isOurs` is true for
+ * that cluster.
+ *
+ * If a stream contains more data than its new size limit allows, the stream keeps its old limit. This is not an error, because an error
+ * would stop the daemon that may have to upload that data.
  */
 export async function applyClusters(
   bus: Bus,

@@ -8,7 +8,7 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 type Options = Pick<DaemonOptions, 'stateDir' | 'logger'>;
 
 const POLL_MS = 5_000;
-/** The interval between two reviews of a fence. It is longer than the poll interval, because each review lists the repository. */
+/** How often a fenced daemon checks whether it may write again. Each check lists the repository, so checks are rarer than polls. */
 const REVIEW_PERIOD_MS = 30_000;
 
 /**

@@ -6,8 +6,8 @@ import { sealFiles, type SealedFiles } from './sealed-files.ts';
 /**
  * Reads and encrypts (seals) the Kubernetes control-plane files of this host. The list of files is rebuilt each time, because a manifest
  * may refer to a new file. While a recovery is in progress on this host, the `previous` result is kept.
- * @throws EtcdOpsError HOST_FILES_REFUSED. It is also thrown if the host has lost its manifests, so that an incomplete set of files does
- * not become the newest backup.
+ * @throws EtcdOpsError HOST_FILES_REFUSED, for example if the host has lost its manifests. That refusal keeps an incomplete set of files
+ * from becoming the newest backup.
  */
 export async function sealControlPlaneFiles(
   { withFiles = [], filesExclude }: { withFiles?: string[]; filesExclude?: string[] },

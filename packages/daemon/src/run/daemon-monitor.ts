@@ -119,7 +119,10 @@ export class DaemonMonitor implements AsyncDisposable {
     ]);
   }
 
-  /** Serves the metrics for problems, health checks and the last backups while no scheduler is running to serve them. */
+  /**
+   * Serves the metrics for problems, health checks and the latest backups. The scheduler normally serves them, so this applies only while
+   * no scheduler is running.
+   */
   addTo(metrics: Metrics): void {
     const [{ cluster }, writers] = [this.#options, this.shared?.writers];
     const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
@@ -193,7 +196,8 @@ export class DaemonMonitor implements AsyncDisposable {
         const report = line.cluster === cluster?.name ? { ...line, failures: [...ofHost, ...line.failures] } : line;
         const spec = daemon.specOf(line.cluster);
         this.#disk.noteDatabase(line.cluster, databaseBytes(line.capture?.etcd) ?? line.last['full']?.plainBytes);
-        // Poll the members directly if no watcher does (deltas are off), or if its reports cannot arrive because NATS rejects writes.
+        // Poll the members directly in two cases: deltas are off, so the watcher does not poll them; or NATS rejects writes, so the
+        // watcher's reports cannot arrive.
         const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || line.watcher === undefined || isDiskFull;
         if (spec !== undefined && isUnwatched) return { report, members: this.#membersOf(spec) };
         this.#asked.delete(line.cluster);

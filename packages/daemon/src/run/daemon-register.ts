@@ -16,7 +16,7 @@ export interface RegisteredDaemon {
   identityFiles?: readonly string[] | undefined;
   /** The configuration file, with a digest of each setting as it was when the daemon started. */
   config?: { file: string; digests: Record<string, string> } | undefined;
-  /** The daemon's ETCD_OPS_DISK_RESERVE_BYTES, which may not be set in the shell that runs a command. */
+  /** The daemon's value of ETCD_OPS_DISK_RESERVE_BYTES. It is recorded because a user's shell might not have that variable. */
   reserveBytes?: number | undefined;
 }
 

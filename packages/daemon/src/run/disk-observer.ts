@@ -21,7 +21,7 @@ const MEMBER_POLL_MS = { usual: 300_000, worried: 60_000 };
 
 /** Monitors the disks of the state directory and of etcd. It needs neither NATS nor the store, because both may hang on a full disk. */
 export class DiskObserver {
-  /** The id of the problem that was observed last. */
+  /** The ID of the most recently observed disk problem. */
   problem: string | undefined;
   readonly #stateDir: string;
   readonly #cluster: ClusterSpec | undefined;

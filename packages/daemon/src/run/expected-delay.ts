@@ -4,9 +4,10 @@ import type { Observation } from '@etcd-ops/scheduler';
 import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Returns a function that marks problems as expected while the daemon is waiting for permission to write (`WriterWait`). After a long power
- * failure, the backups are already late at startup, and would otherwise trigger an alert before that wait ends. Each failure of the store
- * restarts the wait, so the wait can go on indefinitely. Problems are therefore marked as expected only for `UNSTORED_MS`, the usual
+ * Returns a function that marks problems as expected while the daemon waits for permission to write (`WriterWait`). After a long power
+ * failure, the backups are already overdue at startup, and would otherwise trigger an alert during that wait.
+ *
+ * Each failure of the store restarts the wait, so the wait may never end. The marking therefore stops after `UNSTORED_MS`, the usual
  * tolerance for late uploads.
  */
 export function markingExpectedDelay(

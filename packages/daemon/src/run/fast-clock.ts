@@ -19,7 +19,8 @@ export async function noteFastClock(stateDir: string, aheadMs: number, atMs = Da
 }
 
 /**
- * Returns how far the clock is ahead, if a standby has recently recorded that and the clock was not set back since. Otherwise returns 0.
+ * Returns how far this host's clock is ahead of the store's clock, as a standby has recorded it. Returns 0 if there is no recent
+ * measurement, or if the clock was set back after the measurement.
  */
 export async function readFastClockMs(stateDir: string, nowMs = Date.now()): Promise<number> {
   try {

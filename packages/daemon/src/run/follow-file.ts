@@ -12,7 +12,7 @@ interface Followed {
   daemon: Daemon;
   logger: Logger;
   preset: PresetName | undefined;
-  /** Returns the names of settings that differ from those at the start. */
+  /** Returns the names of the settings that have changed since the daemon started. */
   needRestart: (found: Fleet['settings']) => string[];
 }
 

@@ -26,8 +26,8 @@ import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts'
 
 const POLL_PERIOD_MS = 30_000;
 /**
- * Limits the cost of polling for new full snapshots, because every host lists the bucket for that purpose. If the newest full snapshot is
- * old and already has this host's files, the bucket is listed only at every fourth poll.
+ * Reduces how often each host lists the bucket to look for new full snapshots. If the newest full snapshot is older than `ageMs`, and this
+ * host's files are already stored with it, the host lists the bucket only at every fourth poll.
  */
 const RARE_FULLS = { ageMs: 3_600_000, polls: 4 };
 /** The poll interval until the first full snapshot exists. It is short, because that snapshot is expected soon. */

@@ -18,7 +18,7 @@ export interface HostProblemsOptions {
   clock: Clock;
 }
 
-/** This host keeps sending alerts for this long after its last problem, so that it can send the resolved notification. */
+/** How long this host keeps sending alerts after its most recent problem was seen. This lets it send the resolved notification. */
 const ENDING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
@@ -82,8 +82,8 @@ export class HostProblems {
       recovery,
     )
       .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // A standby does not report an unfinished recovery as a separate problem. Every host has the record of that recovery, so the report
-      // is left to the active daemon unless there is an outage.
+      // Every host has a record of an unfinished recovery, so a standby leaves it to the active daemon to report that recovery. The standby
+      // mentions the recovery only as part of an outage.
       .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,

@@ -4,7 +4,9 @@ import { whenAborted, type Service, type ServiceContext } from '@etcd-ops/servic
 import { unlessBusy } from './unless-busy.ts';
 
 const POLL_MS = 50;
-/** The timeout for capturing the last writes of all clusters together. It is short, because it delays the shutdown of the daemon. */
+/**
+ * How long a shutdown waits for etcd's most recent writes to be captured, for all clusters together. It is short, to keep shutdowns fast.
+ */
 const CAPTURE_TIMEOUT_MS = 2_000;
 
 /**

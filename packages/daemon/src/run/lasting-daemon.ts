@@ -16,8 +16,8 @@ const UNUSABLE = { failures: 4, withinMs: 90_000 };
 type Start = (options: DaemonOptions) => Promise<Daemon>;
 
 /**
- * Starts a daemon that restarts when its private NATS server or its state directory is lost or outdated. The uploaded backups are not
- * affected by such a loss, and capture resumes from the end of those backups.
+ * Starts a daemon, and restarts it if its private NATS server is lost, or if its state directory is lost or outdated. Backups that are
+ * already uploaded are not affected, and after the restart the daemon captures changes from where those backups end.
  * @throws EtcdOpsError as `startDaemon`; `ended` also rejects when the daemon cannot be started again.
  */
 export async function startLastingDaemon(options: DaemonOptions, start: Start = startDaemon): Promise<Daemon> {

@@ -16,17 +16,17 @@ import { registeredDaemons } from './daemon-register.ts';
 import { isInStore, MOVE_NOTE, readNote } from './state-directory.ts';
 
 /**
- * The new name of the `MOVE_NOTE` file once the copy is synced to disk. The rename ensures that a partly deleted source directory is never
- * copied again.
+ * The `MOVE_NOTE` file is renamed to this name once the new state directory is synced to disk. The rename marks the copy as complete, so
+ * the old directory is not copied again after its deletion has begun.
  */
 const COPIED_NOTE = 'copied-from';
 /** Matches the files that are not copied, because they describe a process that has exited. */
 const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
 
 /**
- * Moves a previous state directory to `stateDir`, if `init` has requested the move with a `MOVE_NOTE` file. The daemon does this itself at
- * startup, because nothing is writing to the files then, and the daemon's user becomes their owner. Returns the directory to use, which is
- * the previous directory while a daemon is still running there.
+ * Moves a previous state directory to `stateDir`, if `init` has requested the move with a `MOVE_NOTE` file. The daemon moves the files
+ * itself at startup, because nothing is writing to them then, and so that its user owns the copies. Returns the directory to use. If
+ * another daemon is still running in the previous directory, that directory is returned.
  * @throws EtcdOpsError DISK_FAILED, STATE_DIR_LOCKED. The next call continues the move.
  */
 export async function finishStateMove(stateDir: string, store: StoreSpec): Promise<string> {

@@ -68,8 +68,9 @@ export function natsOptionsOf({ url, tls, ...access }: NatsAccess): Record<keyof
 }
 
 /**
- * Returns the role that determines the NATS inbox prefix, because a user may subscribe only to its own inbox. An nkey or credentials file
- * does not reveal the role, so `usual` is returned for those. Returns undefined if none of these credentials is given.
+ * Returns the role from which the NATS inbox prefix is built. The prefix matters because a NATS user may subscribe only to its own inbox.
+ * An nkey or a credentials file does not reveal the role, so the default role `usual` is returned for those. Returns undefined if no user
+ * name, nkey or credentials file is given.
  */
 export function inboxRole({ natsUser, natsNkey, natsCreds }: NatsOptions, usual: string): string | undefined {
   return natsUser ?? (natsNkey === undefined && natsCreds === undefined ? undefined : usual);

@@ -21,8 +21,8 @@ export function opsOptions(options: OpsOptions): NatsOptions | undefined {
 }
 
 /**
- * Returns the connection settings for restore and status requests. If NATS has two accounts, they use the same servers and certificates,
- * but the user of the OPS account.
+ * Returns the connection settings for restore and status requests. If NATS has two accounts, these requests log in to the OPS account. They
+ * use the same servers and certificates as the backup services.
  */
 export function requestOptions(options: NatsOptions & OpsOptions): NatsOptions {
   const user = opsOptions(options);

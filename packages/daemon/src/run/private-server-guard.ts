@@ -7,8 +7,8 @@ import { hasRoomForNats } from './private-store.ts';
 
 const POLL_PERIOD_MS = 5_000;
 /**
- * Writes count as failing when `failedMax` of the last `kept` probes failed. A single probe may fail on a busy host. The failures need not
- * be consecutive, because a stuck nats-server 2.9 still responds occasionally.
+ * The server is considered to reject writes when `failedMax` of the last `kept` test writes have failed. One failure is not enough, because
+ * it can happen on a busy host. The failures need not be consecutive, because a stuck nats-server 2.9 still responds occasionally.
  */
 const PROBES = { kept: 8, failedMax: 3 };
 

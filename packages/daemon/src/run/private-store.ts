@@ -79,7 +79,7 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
     logger.error({ path, error }, 'The store of the private NATS server was unusable, and is set aside');
     return opened;
   } catch {
-    // An empty store fails too, so the cause is elsewhere. Put the original store back.
+    // NATS fails with an empty data directory too, so the original directory is not the cause. Put it back.
     await move(stateDir, path, store);
     throw error;
   }
@@ -102,8 +102,8 @@ function isOfNats(error: unknown): boolean {
 }
 
 /**
- * Checks that the disk is writable. A NATS data directory that fails on a full or read-only disk need not be set aside, because it works
- * again once the disk is fixed. The check makes a test write, because nothing else detects an exceeded disk quota.
+ * Checks that the disk is writable. If the disk is full or read-only, the NATS data directory is not moved aside, because it will work
+ * again once the disk is fixed. The check writes a test file, because that is the only way to detect an exceeded disk quota.
  */
 async function isDiskSound(stateDir: string): Promise<boolean> {
   if (!(await hasRoomForNats(stateDir))) return false;

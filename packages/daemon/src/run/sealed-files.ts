@@ -55,8 +55,8 @@ export async function sealFiles(
   if (previous?.digest === digest) {
     return { ...previous, checkedAtMs: nowMs };
   }
-  // Use the time at which the files changed instead of the time of this check, because a point-in-time restore selects the version by that
-  // time. Each version also gets a later time than the previous version, even if the clock was set back.
+  // Date this version of the files by when they changed, not by when they were checked. A point-in-time restore selects a version by this
+  // date. Each version gets a later date than the previous version, even if the clock was set back.
   const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
   const isDated = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
   return {

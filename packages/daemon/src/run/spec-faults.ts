@@ -19,8 +19,8 @@ export type ReadSpec =
   | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
 
 /**
- * Reads a spec and reports all mistakes together: invalid schedules, and conflicts between fields, are reported even if other fields are
- * invalid.
+ * Reads a cluster's configuration (spec), and reports all of its mistakes at once. An invalid field does not hide invalid schedules or
+ * conflicts between other fields.
  */
 export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown): ReadSpec {
   const parsed = schema.safeParse(value);

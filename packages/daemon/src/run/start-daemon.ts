@@ -72,8 +72,8 @@ export interface DaemonOptions {
   /** A program that prints further identities. */
   identityCommand?: string | undefined;
   /**
-   * These two options control what scheduled test restores do with the restored database. They are passed to the restorer's settings of the
-   * same names.
+   * `proofEtcd` and the option after it control what a scheduled test restore does with the restored database. Each is passed to the
+   * restorer service as the setting with the same name.
    */
   proofEtcd?: string | undefined;
   proofCommand?: string | undefined;
@@ -93,8 +93,8 @@ export interface DaemonOptions {
   isElected?: boolean;
   uploadHold?: ServiceContext['uploadHold'];
   /**
-   * Set if the private NATS has stopped the daemon several times in a row. The value is the error, and causes the NATS data directory to be
-   * set aside.
+   * The error with which the private NATS has repeatedly stopped the daemon, if it has. If this is set, the NATS data directory is moved
+   * aside, and the daemon starts with an empty one.
    */
   keepsFailing?: unknown;
 }
@@ -145,8 +145,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  // Check now whether existing fences can be lifted. A single backup never checks again, and a daemon's first tasks would fail while it is
-  // still fenced.
+  // Check now whether a fenced host may write again. A one-off backup has no later check, and a daemon that started while fenced would fail
+  // its first tasks.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await discardBacklogs(bus, options);
@@ -176,7 +176,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
-    // Give each service 40 % of the memory limit. Together, the watcher, the uploader and the restorer plan to use nearly twice that share.
+    // Give each service a budget of 40 % of the memory limit. The watcher, the uploader and the restorer each plan to use only part of
+    // their budget, and together they plan for nearly 80 % of the limit.
     memoryShare: 0.4,
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
@@ -332,7 +333,7 @@ async function createServices(
     }),
     finalDelta,
     watcher,
-    // With an external NATS, the last writes are not awaited, because other watchers continue to capture these clusters.
+    // With an external NATS, shutdown does not wait for etcd's most recent writes, because other watchers go on capturing these clusters.
     ...(options.nats === undefined ? [createLastWrites(context)] : []),
     createSchedulerService(
       context,

@@ -3,8 +3,8 @@ import { join, resolve, sep } from 'node:path';
 import { encodeClusterName, type StoreSpec } from '@etcd-ops/core';
 
 /**
- * The name of a file in a new state directory. It contains the path of the previous state directory, until `finishStateMove` has copied
- * that directory.
+ * The name of the file that asks for a state directory to be moved. The file is in the new state directory, and contains the path of the
+ * previous one. It exists until `finishStateMove` has copied the previous directory.
  */
 export const MOVE_NOTE = 'move-from';
 

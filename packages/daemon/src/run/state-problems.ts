@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { readSetAsideProblems } from './set-aside.ts';
 
 const DROP_FILE = 'last-drop.json';
-/** How long a dropped backlog is reported. This is long enough to send the alert. After that, a permanent loss is reported as a gap. */
+/** How long a dropped backlog is reported, which is long enough to send the alert. Changes that stay lost are then reported as a gap. */
 const DROP_REPORT_MS = 600_000;
 const dropSchema = z.object({ bytes: z.number(), atMs: z.number() });
 

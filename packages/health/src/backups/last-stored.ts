@@ -37,8 +37,8 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   const startedAt = oldest?.record?.startedAt;
   last.beganMs = startedAt === undefined ? (oldest?.fulls[0]?.createdAtMs ?? 0) : Date.parse(startedAt);
 
-  // Find the last failed test restore. Skip records with `damaged`, which are written when another reader finds damage, and not by a test
-  // restore.
+  // Find the most recent failed test restore. Records with `damaged` are skipped, because they do not come from test restores: other
+  // operations write them when they find a damaged backup.
   const failed = proofs.chains.find(({ record }) => record.verdict === 'failed' && record.damaged === undefined);
   for (const [field, proof] of [['provenMs', proofs.proven] as const, ['proofFailedMs', failed] as const]) {
     if (proof === undefined) {

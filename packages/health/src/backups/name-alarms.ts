@@ -7,8 +7,8 @@ import type { AlarmPin } from './alarm-pins.ts';
 const NAMING_MS_MAX = 5_000;
 
 /**
- * Adds to each alarm what was deleted, if that can be read on this host. Pins are not encrypted, so they do not contain key names, and the
- * deletion summaries must be read instead.
+ * Adds to each deletion alarm a description of the deleted keys, if this host can read it. The alarm's pin (the record that protects the
+ * earlier state from retention) is not encrypted, so it contains no key names. The names come from the deletion summaries instead.
  */
 export async function nameAlarms(
   alarms: readonly AlarmPin[],

@@ -20,7 +20,7 @@ type DeltaEnd = Awaited<ReturnType<typeof readDeltaEnd>>;
 export interface NewestChain {
   timeline: number;
   revision: number;
-  /** The digest of the rows of `revision`, or null if that is unknown. */
+  /** The digest of the changes at `revision`, or null if it is unknown. */
   digest: string | null;
   /** Whether no object in the chain is damaged, has failed verification, or contradicts another object. */
   isSound: boolean;

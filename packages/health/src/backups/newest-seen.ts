@@ -8,9 +8,11 @@ export interface SeenFull {
 }
 
 /**
- * Returns the full snapshot with the most recent data. Snapshots are ordered by when etcd had that state, not by when the file was written.
- * So a compacted old state, or a snapshot of a member without a quorum, does not make the backups look fresh. A snapshot that is dated in
- * the future is used only if there is no other, because it would otherwise rank as the newest until that date.
+ * Returns the full snapshot with the most recent data. Snapshots are ordered by when etcd had their data, not by when the files were
+ * written. So a new file with old data does not make the backups look fresh. Examples are a compacted old state, and a snapshot of a member
+ * without a quorum.
+ *
+ * A snapshot that is dated in the future is used only if there is no other. Otherwise it would be the newest snapshot until that date.
  */
 export function newestSeen(timelines: readonly TimelineInventory[], nowMs: number): SeenFull | undefined {
   const fulls = timelines

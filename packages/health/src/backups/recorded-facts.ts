@@ -53,8 +53,8 @@ export async function readFingerprints({
 }
 
 /**
- * Returns whether the recipients in `cluster.json` differ from these fingerprints. If `cluster.json` refers to a recipients file, a
- * fingerprint that is not listed is no difference, because it may be in that file.
+ * Returns whether the encryption recipients in `cluster.json` differ from the given fingerprints. `cluster.json` may also refer to a
+ * recipients file. In that case, a fingerprint that is missing from `cluster.json` is accepted, because it may be in the recipients file.
  */
 export function recordDiffers(record: FoundRecord | undefined, own: readonly string[] | undefined): boolean {
   if (own === undefined || typeof record !== 'object' || record.spec === undefined) return false;

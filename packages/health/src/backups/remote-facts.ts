@@ -5,8 +5,8 @@ import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
 /**
- * The maximum age of etcd's last response in a daemon's record. A daemon queries etcd more often than this, so an older response means that
- * etcd was unreachable.
+ * A daemon records when etcd last responded to it. If that time is more than this long ago, etcd was unreachable, because a daemon queries
+ * etcd more often than this.
  */
 const ANSWER_AGE_MS_MAX = 30_000;
 /** A tolerance for the start of an outage, which may be dated slightly before etcd's last response. */

@@ -89,9 +89,11 @@ export async function readRepositoryProblems(
 }
 
 /**
- * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is preferred,
- * because it shows whether the keys were restored. An alarm from the scan is therefore kept only if it is not in `known`, and was raised
- * before the current watcher started. That happens after a failover, or after NATS has lost its data.
+ * Removes duplicate deletion alarms from a report. An alarm can have two sources: the running services, and a repository scan that finds
+ * the alarm's pin in the store. The services' version is preferred, because it shows whether the keys were restored.
+ *
+ * An alarm from the scan is kept only if it is not in `known`, and was raised before the current watcher started. Such alarms exist after a
+ * failover, or after NATS has lost its data.
  */
 export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
   const { repository, watchedSince = '' } = report;

@@ -10,11 +10,12 @@ export interface Prover {
 }
 
 /**
- * Checks whether this restorer has the key for the encrypted backups. Other hosts learn whether the key is available only from the test
- * restores that are recorded in the store. So a new test restore is requested if those records are outdated. They are outdated if the key
- * has been added since, or if its absence is not recorded yet. `sealed` is undefined for unencrypted backups. Otherwise it holds when the
- * backups began (`sinceMs`), when a test restore last decrypted them (`decryptedMs`), and when a test restore last failed to decrypt them
- * (`refusedMs`).
+ * Checks whether this restorer service has the key for the encrypted backups. Other hosts learn this only from the results of test restores
+ * in the store. So a new test restore is requested in two cases: the key was added after those results were recorded, or the key is missing
+ * and no result says so yet.
+ *
+ * `sealed` is undefined for unencrypted backups. Otherwise it holds when the backups began (`sinceMs`), when a test restore last decrypted
+ * them (`decryptedMs`), and when a test restore last failed to decrypt them (`refusedMs`).
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function reviewKey(

@@ -26,8 +26,8 @@ export function sharedSettings({
 }
 
 /**
- * Finds the standbys whose settings differ from the active daemon's. That daemon's own record is preferred to `cluster.json`, which is
- * updated only with the next backup.
+ * Finds the standbys whose settings differ from the active daemon's. The active daemon's settings are taken from its own record if
+ * possible, because `cluster.json` is not updated until the next backup.
  */
 export function findDifferingStandbys(
   { active, waiting }: Standbys,

@@ -56,8 +56,8 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
 }
 
 /**
- * Checks whether the fence of a cluster can be lifted, if the cluster has a fence file. While the store or etcd is unreachable, the host
- * stays fenced.
+ * If the cluster has a fence file, checks whether this host may write to the repository again. While the store or etcd is unreachable, the
+ * host stays fenced.
  */
 export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
   const fencing = await files.readFencing();

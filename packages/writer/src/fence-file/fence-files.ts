@@ -15,14 +15,15 @@ const writerStateSchema = z.object({
    */
   count: z.number(),
   /**
-   * The nonce of a writer record whose process is known to have ended. After a restart, the daemon need not wait for that process again.
+   * The nonce in a writer record that was left by a process that is known to have exited. It is saved so that a restarted daemon does not
+   * wait again to see whether that process is running.
    */
   outlived: z.string().optional(),
   /** Set if the event stream is older than the repository. The stream is then removed at the next start. */
   isOutdated: z.boolean().optional(),
   /**
-   * The host, timeline and revision in the last writer record that an active daemon wrote with this state directory. On a cloned host,
-   * `host` names the original host.
+   * The host name, timeline and revision that a daemon with this state directory most recently put into its writer record. If this host is
+   * a clone, `host` is the name of the original host.
    */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
@@ -44,8 +45,8 @@ const fencingSchema = z.object({
   /** The cluster id of the local etcd at the time when it was found to have diverged. */
   clusterId: z.string().optional(),
   /**
-   * The timeline of the other writer. It is set while this host is in the state `disputing`, in which the user has yet to choose between
-   * the two histories.
+   * The timeline (backup history) of the other active daemon. It is set in the state `disputing`, in which two hosts have diverged
+   * histories and the user has not yet chosen one.
    */
   disputes: z.number().optional(),
 });
@@ -91,8 +92,8 @@ export class FenceFiles {
   }
 
   /**
-   * Saves the writer's state, and never fails. If the state cannot be saved, the old state file is removed. Otherwise the old state would
-   * later suggest that the disk was reverted to an older image.
+   * Saves the writer's state, and never fails. If the state cannot be saved, the old state file is removed. If that outdated file remained,
+   * the daemon would later conclude that the disk had been reverted to an older image.
    */
   async saveState(state: WriterState): Promise<void> {
     await writeFileAtomic(this.#statePath, Buffer.from(JSON.stringify(state)))
@@ -106,8 +107,8 @@ export class FenceFiles {
   }
 
   /**
-   * Forgets that this host has written to the repository. The host then no longer counts as a former writer that another host has
-   * displaced.
+   * Deletes the note that this host has written to the repository. Afterwards, this host is not treated as a formerly active host that
+   * another host has replaced.
    */
   async forgetOwnWrites(): Promise<void> {
     await this.updateState({ wrote: undefined });

@@ -23,11 +23,11 @@ interface Review {
   files: FenceFiles;
   /** Undefined if the repository has no backups on its newest timeline. */
   end: StoredEnd | undefined;
-  /** A wrong clock can only lift a fence too early, and the fence is then set again if the other writer is still running. */
+  /** The current time. A wrong clock can at worst lift a fence too early. This host is then fenced again if the other daemon is running. */
   nowMs: number;
 }
 
-/** `readOther` returns the writer that renewed its lease last. */
+/** `readOther` returns the other daemon's writer record. If there are several, it returns the most recently renewed one. */
 type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
 /** Reviews a fence file: collects the evidence, and applies at most one rule of `fence-rules.ts`. */
@@ -36,13 +36,13 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
   const state = fenceStateOf(fencing);
   const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
   const observe = state === 'disputing' ? observeDispute : observeFence;
-  // The store is read only for the evidence that is needed, so that a failing request does not keep a fence that should end.
+  // Read only the evidence that is needed from the store. Otherwise the failure of an unnecessary request could keep this host fenced.
   const rule =
     findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, end) }) ??
     findFenceRule('file', state, await observe(reviewed));
   if (rule === undefined) return;
   const { first, to, reason = fencing.reason } = rule;
-  // The step runs before the file changes, so that the next review repeats it after a failure.
+  // Run the rule's preparatory step before changing the fence file. If the step fails, the next review then runs it again.
   const isReady = first === undefined || (await runStep(first, reviewed));
   if (!isReady || to === state) return;
   if (to === 'free') await files.release();
@@ -50,8 +50,9 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
 }
 
 /**
- * Returns whether this host was the writer before the given one. The copied state directory of a clone says so too. But a clone either
- * has a different host name than that directory records, or finds its original writing under the same id and timeline.
+ * Returns whether this host was the active host until the given writer took over. A clone's copied state directory also claims that, so
+ * clones are excluded in two ways. Either the clone's host name differs from the name in the state directory, or the original host is still
+ * writing with the same writer ID and timeline.
  */
 export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
   if (state?.wrote?.host !== hostname()) return false;
@@ -89,7 +90,8 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
 
 async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
-  // The user chooses the other host by removing this host's pin, and the dispute then has no claimant.
+  // In a dispute between two diverged histories, this host marks its backups with a pin. The user chooses the other host's history by
+  // removing that pin, and `claimant` is then undefined.
   const claimant = await readClaimant(store, cluster, fencing.disputes!);
   if (claimant === undefined) return { dispute: 'lost' };
   if (!claimant.isChosen) return { dispute: 'open' };
@@ -97,7 +99,7 @@ async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }
   return { dispute: 'won', isLeaseVacant: other === undefined || !isLiveWriter(other, nowMs) };
 }
 
-/** Returns false if the step is not possible, so that the state must stay. */
+/** Runs the preparatory step of a fencing rule. Returns false if the step is impossible, in which case the fence must not change. */
 async function runStep(step: FenceStep, reviewed: Reviewed): Promise<boolean> {
   const { store, cluster, files, end, fencing } = reviewed;
   switch (step) {
@@ -116,7 +118,10 @@ async function runStep(step: FenceStep, reviewed: Reviewed): Promise<boolean> {
   return true;
 }
 
-/** Returns false if a third host already disputes the timeline, or if the repository has none of this host's backups left. */
+/**
+ * Makes this host a party to the dispute between two diverged histories. Returns false if a third host is already disputing the same
+ * timeline, or if the repository has none of this host's backups left.
+ */
 async function joinDispute({ store, cluster, files, end, readOther }: Reviewed): Promise<boolean> {
   const wrote = (await files.readState())?.wrote;
   if (wrote === undefined) return false;

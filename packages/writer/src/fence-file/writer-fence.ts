@@ -53,7 +53,7 @@ export interface WriterFenceOptions {
    * with the repository before it uploads any.
    */
   onOutdated?: (() => void) | undefined;
-  /** Returns the reason why the standby election does not allow uploads yet. */
+  /** If the election of the active daemon does not allow this daemon to upload yet, returns the reason. */
   hold?: (() => EtcdOpsError | undefined) | undefined;
   /** Cancels the wait to see whether another process still renews the writer record. */
   signal: AbortSignal;
@@ -65,8 +65,8 @@ const WATCH_PERIOD_MS = 5_000;
 /** The maximum time that a daemon waits for a crashed predecessor on the same host, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
 /**
- * How many of its recent writer records this process recognises as its own. The last one is not enough, because a put that reported a
- * failure may still have succeeded.
+ * How many of its recent writer records this process recognises as its own. Remembering just one record is not enough, because an upload
+ * that reported a failure may still have reached the store.
  */
 const OWN_RECORDS_MAX = 64;
 
@@ -101,8 +101,8 @@ export class WriterFence {
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
-    // Continue from the saved count, even if the store has no record. A missing record may come back, for example when a disk is remounted,
-    // and its count must not be higher than the saved count then.
+    // Continue from the count in the state directory, even if the store has no writer record. A missing record may reappear, for example
+    // when a disk is remounted. If its count were higher than the saved count, the state directory would look outdated.
     this.#count ||= saved?.count ?? 0;
     const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
     this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
@@ -134,7 +134,8 @@ export class WriterFence {
     const { files, clock, onFenced, onOutdated } = this.#options;
     const fencing = { reason, host, at: new Date(clock.now()).toISOString(), isProven: true };
     const refusal = files.refusal(fencing);
-    // A one-off backup does not save a fence file, because the other process may be the daemon that uses the same state directory.
+    // A one-off backup does not save a fence file. The conflicting process may be a daemon that uses the same state directory, and the file
+    // would fence that daemon.
     if (onOutdated !== undefined) await files.fence(fencing).then(() => onFenced(refusal));
     return refusal;
   }
@@ -157,7 +158,8 @@ export class WriterFence {
     const isNewcomer = this.#written.length === 0;
     const hasRestartedServices =
       isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
-    // `snapshot --once` has no `onOutdated`. It is interactive, so it does not wait for a possible original to boot.
+    // `snapshot --once` has no `onOutdated`. That command is interactive, so it skips the wait in which a possible clone gives its original
+    // host time to boot.
     const mayBeClone =
       isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
     const isKnownEnded = hasRestartedServices || saved?.outlived === renewalId(record);
@@ -210,8 +212,8 @@ export class WriterFence {
 }
 
 /**
- * Builds the error for a daemon that is stopping. A task that ends with this error is handed back to its queue, and is not reported as
- * failed after the next start.
+ * Builds the error for a daemon that is stopping. A task that ends with this error returns to its queue. The task is therefore not reported
+ * as failed when the daemon starts again.
  */
 function stopping(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });

@@ -22,8 +22,8 @@ export interface FenceReviewerOptions {
   spec: Pick<ClusterSpec, 'name' | 'endpoints' | 'takeOver'>;
   clock: Pick<Clock, 'now'>;
   /**
-   * The kind of fence that this installation uses for a diverged history. With `file`, no fence record is created, but an existing fence
-   * record can still be lifted.
+   * How this installation fences itself when its etcd has a diverged history: with a local `file`, or with a `record` in the store. With
+   * `file`, this class creates no fence record, but can still lift an existing one.
    */
   fence: FenceKind;
 }
@@ -73,7 +73,8 @@ export class FenceReviewer {
     const state = fence === undefined ? 'free' : 'fenced';
     const clusterId = etcd?.head.clusterId.toString(16);
     const known = this.#readRecords(other, fence, clusterId);
-    // Compare etcd with the backups only if no rule matches the records alone, because the comparison has to list the repository.
+    // First try the fencing rules with only the records in the store. Compare etcd with the backups only if no rule matches, because that
+    // comparison has to list the repository.
     const rule =
       findFenceRule('record', state, known) ??
       findFenceRule('record', state, { ...known, ...(etcd && (await this.#compare(other, etcd, state, known))) });
@@ -121,8 +122,8 @@ export class FenceReviewer {
     const { spec, clock } = this.#options;
     const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
-    // A fleet gets a new writer id after it has lost its NATS data. So an earlier record of this fleet is also recognised by the etcd
-    // endpoints in it. This works only if the other writer uses different endpoints.
+    // A fleet gets a new writer ID when it loses its NATS data, so its earlier writer records may have a different ID. Such a record is
+    // recognised by its etcd endpoints instead. That works only if the competing writer uses different endpoints.
     const isOwnEarlier = (entry: WriterEntry): boolean =>
       entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));
     const wasDisplaced = entries.some((entry) => entry.record.state !== 'claims' && isOwnEarlier(entry));

@@ -14,7 +14,7 @@ export interface FollowFenceOptions {
   claim: ClusterClaim;
   /** The kind of fence (`file` or `record`) that this installation uses for a diverged history. */
   fence: FenceKind;
-  /** Returns whether this watcher, and not another one of its fleet, is responsible for the review. */
+  /** Returns whether this watcher is the one in its fleet that is responsible for checking the fence record. */
   isOurs?: () => boolean;
   signal: AbortSignal;
 }
@@ -28,8 +28,8 @@ export async function followFence(options: FollowFenceOptions): Promise<void> {
   const { bus, clock, logger } = context;
   const reviewer = new FenceReviewer({ spec, clock, fence });
   const review = async (): Promise<void> => {
-    // Normally the review runs only after the watch has noticed another writer. A cluster without deltas has no watch, so its review runs
-    // whenever the lease is not held.
+    // Normally the fence record is checked only after the watcher has noticed a competing writer. A cluster without deltas has no etcd
+    // watch, so its fence record is checked whenever this installation does not hold the lease.
     const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
     if (!waits || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);

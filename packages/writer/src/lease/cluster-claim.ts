@@ -41,13 +41,13 @@ export interface ObservedCluster {
 export interface RecordContent {
   /** False until etcd has answered or an earlier writer record has been loaded. While it is false, no writer record can be written. */
   readonly isKnown: boolean;
-  /** Called when a session has connected to etcd. */
+  /** Called each time the watcher has connected to etcd. */
   noteConnected(seen: ObservedCluster): void;
-  /** Called when a watch session has compared etcd with the backups, and therefore knows to which timeline it writes. */
+  /** Called when the watcher has compared etcd with the backups, and so knows which timeline (backup history) it continues. */
   noteCompared(seen: ObservedCluster, history: { timeline: number; isNew: boolean }): { isNewTimeline: boolean };
   /** Called before each renewal, so that the fields can be initialised from the writer record in the store. */
   load(readStored: () => Promise<WriterRecord | undefined>): Promise<void>;
-  /** Called before each write of the record, so that updates of the fields that need a network request can finish first. */
+  /** Called before each write of the writer record. It waits for any network requests that are still updating the fields. */
   settle(): Promise<void>;
   fields(): Pick<Parameters<typeof writerFacts>[1], 'cluster' | 'seenAtMs'>;
 }
@@ -71,8 +71,8 @@ const MISSED_RENEWALS_MAX = 3;
 const FIRST_RENEWAL_SHARE = 20;
 const RETRIES_PER_RENEWAL = 3;
 /**
- * The maximum grace period after a clean stop. During the grace period, a waiting daemon of another cluster does not take over, which
- * leaves time for an upgrade.
+ * The maximum grace period after a clean stop. During this period, a daemon that backs up a different etcd cluster does not take over the
+ * repository. That leaves time to upgrade the stopped daemon.
  */
 const RESTART_MS_MAX = 120_000;
 /** The timeout for releasing the lease. If the store is unreachable when the service stops, the lease expires by itself. */
@@ -90,9 +90,12 @@ export class ClusterClaim {
   #claim: RepositoryClaim | undefined;
   #writer = '';
   /**
-   * The revision of the local etcd when another writer was first seen. If the other writer uploads later changes that the local etcd also
-   * has, both writers back up the same cluster. Earlier changes are no evidence of this, because a clone has them too. Once the histories
-   * have diverged, the value is Infinity until the next watch session, because a restore may give the local etcd those later changes.
+   * The revision of the local etcd when a competing writer was first seen. If that writer uploads changes after this revision, and the
+   * local etcd has the same changes, both writers back up the same cluster. Changes up to this revision are no evidence, because a clone
+   * has them too.
+   *
+   * Once the histories have diverged, the value is Infinity until the watcher reconnects. The reason is that a restore could copy the
+   * competing writer's changes into the local etcd.
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
@@ -106,7 +109,7 @@ export class ClusterClaim {
     this.#options = options;
   }
 
-  /** Returns a signal for the next session. The signal is aborted when another writer has taken over. */
+  /** Returns an abort signal for the watcher's next connection to etcd. The signal is aborted when another writer has taken over. */
   watchLoss(): AbortSignal {
     if (this.#lost.signal.aborted) this.#lost = new AbortController();
     return this.#lost.signal;
@@ -130,7 +133,7 @@ export class ClusterClaim {
     return this.#claim?.isHeld === true;
   }
 
-  /** True if, since this writer last held the lease, it has seen another active writer or has given up the lease (`stepDown`). */
+  /** True if this writer has seen another active writer, or has given up the lease with `stepDown`. Acquiring the lease resets it. */
   get isOpposed(): boolean {
     return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
   }
@@ -144,8 +147,8 @@ export class ClusterClaim {
   }
 
   /**
-   * Releases the lease, so that a daemon that can reach the cluster can take over. The lease is not acquired again until a watch session
-   * captures again. This method never fails.
+   * Releases the lease, so that a daemon that can reach the cluster can take over. The lease is not acquired again until the watcher
+   * resumes capturing changes. This method never fails.
    */
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
@@ -155,7 +158,7 @@ export class ClusterClaim {
     );
   }
 
-  /** Checks for other writers when a session begins. `listed` has the writer records in the repository. */
+  /** Checks for other writers when the watcher connects to etcd. `listed` has the writer records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     this.#options.content.noteConnected(seen);
@@ -173,8 +176,9 @@ export class ClusterClaim {
   }
 
   /**
-   * Acquires the lease before a watch session publishes any change. There is one exception: while another writer is active, a cluster
-   * without new revisions may be watched without the lease. `admit` then decides about the lease when the first change arrives.
+   * Acquires the lease before the watcher publishes any change. There is one exception: while another writer is active, the watcher may
+   * watch a cluster that has no new revisions without holding the lease. `admit` then tries to acquire the lease when the first change
+   * arrives.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
   async enter(next: Continuation | Beginning, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
@@ -279,7 +283,8 @@ export class ClusterClaim {
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
-    // While another writer is active, or after `stepDown`, a renewal must not acquire the lease. Only a watch session may do that.
+    // While another writer is active, or after `stepDown`, a renewal must not acquire the lease. In those cases, the lease is acquired only
+    // when the watcher is about to capture changes.
     if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
     const { content } = this.#options;
     const claim = await this.#open();

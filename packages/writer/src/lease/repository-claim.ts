@@ -54,7 +54,7 @@ export interface RepositoryClaimOptions {
 
 /** TTL of a record in the state `claims`. */
 const CLAIM_TTL_MS = 30_000;
-/** The pause before a competing claim is checked again. It gives a writer that began earlier enough time to store its record. */
+/** The pause before a competing claim on the repository is read again. A writer that started first can store its record in this time. */
 const SETTLE_MS = 2_000;
 /**
  * The timeout for reading the record's modification time, to compare this host's clock with the store's. It is short, because the
@@ -82,7 +82,7 @@ export class RepositoryClaim {
   /** False after `adopt` has continued an existing lease, until this writer has written its record again. */
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
-  /** The record that the store had for this writer before this object first wrote it, or null if there was none. */
+  /** This writer's record as it was in the store before this object overwrote it, or null if there was no record. */
   #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
   /**

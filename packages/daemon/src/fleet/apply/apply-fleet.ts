@@ -89,7 +89,8 @@ export async function applyFleet(
     requireNatsRoom(plan);
     return changesOf(plan.clusters);
   }
-  // Update the other settings of the streams too, because streams that an earlier version created may be outdated in more than their size.
+  // Update all settings of the streams, not just their sizes. A stream that an earlier etcd-ops version created may have other outdated
+  // settings.
   const onReserved = async (): Promise<void> => {
     if (ops !== undefined) await ensureTopology(ops, { part: 'ops' });
     await ensureTopology(core, { part: ops === undefined ? 'all' : 'core' });

@@ -143,8 +143,8 @@ export async function explainChange(change: SpecChange): Promise<LocalizedText[]
 }
 
 /**
- * Describes the consequences of `cluster edit`. Unlike the plan of `apply`, it warns only about backups that stay in a former store, and
- * backups that need a different key.
+ * Describes the consequences of `cluster edit`. It gives fewer warnings than `apply`: one if backups remain in a store that the cluster
+ * stops using, and one if backups need a different decryption key.
  */
 export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after } = change;
@@ -248,8 +248,8 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   }
   const next = await readFingerprints(after);
   const used = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
-  // Each restorer may have only one of the new keys, and it is unknown which one. So the old keys are still needed for a backup unless
-  // every new key can decrypt it.
+  // A host that restores backups may have just one of the new decryption keys, and etcd-ops cannot tell which. So a backup still needs its
+  // old key, unless each of the new keys can decrypt that backup.
   const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
   if (keys !== undefined) {
     texts.push({

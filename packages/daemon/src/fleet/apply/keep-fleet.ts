@@ -7,8 +7,8 @@ const CHECK_PERIOD_MS = 5_000;
 
 export interface KeepFleetOptions {
   /**
-   * Applies the fleet file. It also registers the `added` clusters again, which are not in the file because commands such as `cluster add`
-   * registered them.
+   * Applies the fleet file, and registers the `added` clusters again. Those clusters are not in the file: they were registered with
+   * commands such as `cluster add`.
    */
   setUp: (added: readonly ClusterSpec[]) => Promise<void>;
   /** Called for each failure. The failed work is retried at the next check. */
@@ -19,7 +19,7 @@ export interface KeepFleetOptions {
 
 /**
  * Sets up NATS again whenever it has lost its data, until the signal is aborted. A NATS that still has its data is never changed, because
- * this process may have an older fleet file than the last `apply` used.
+ * someone may have applied a newer fleet file than the one that this process has.
  */
 export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<void> {
   const { setUp, onFailure, clock = systemClock, signal } = options;
@@ -32,8 +32,8 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
       return 'kept';
     } catch (error) {
       if (!isStreamMissing(error)) throw error;
-      // NATS counts as empty only at the second check. This gives the first `apply` of a new installation time to run, and a NATS node time
-      // to catch up.
+      // Treat NATS as empty only after two checks in a row have found it empty. The delay gives a new installation time to run `apply`, and
+      // gives a lagging NATS node time to catch up.
       return state === 'kept' ? 'suspect' : 'empty';
     }
   };

@@ -35,7 +35,7 @@ export interface DesiredFleet {
 }
 
 export interface ObservedFleet {
-  /** The registered clusters, except those that a later version registered, which this version must not change. */
+  /** The registered clusters. Clusters that a newer etcd-ops version registered are omitted, because this version must not change them. */
   clusters: ListedSpec[];
   streams: { core: Map<string, ObservedStream>; ops?: Map<string, ObservedStream> };
   /** The event streams of removed clusters, whose reserved JetStream storage can be released. */

@@ -13,9 +13,9 @@ import type { Accounts, DesiredFleet, ObservedFleet } from './observe-fleet.ts';
 
 const MIB = 1024 * 1024;
 /**
- * Smaller sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. A later `apply`
- * recognises these sizes and keeps them. The numbers are deliberately not round, so that a size that a user chose is not mistaken for one
- * of them. When the user removes that size from the file, the stream returns to the default.
+ * Fallback sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. Later runs of
+ * `apply` keep a stream at a fallback size. But if a user sets a size and then removes it from the file, the stream must return to the
+ * default. The fallback sizes are unusual numbers, so that `apply` can tell these two cases apart.
  */
 const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
 
@@ -147,8 +147,8 @@ function planClusters(
     const before = others.get(name);
     others.delete(name);
     if (before === undefined) return { name, action: 'add', after };
-    // If the cluster is unchanged in the file, the stored spec keeps fields that a later version has added. A change replaces the whole
-    // spec.
+    // The stored spec may have fields that a newer etcd-ops version added. They are kept as long as the cluster is unchanged in the file.
+    // Any change in the file replaces the whole stored spec.
     return { name, action: isDeepStrictEqual(before.spec, after) ? 'none' : 'change', before, after };
   });
   for (const [name, before] of others) {
