@@ -169,7 +169,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     ? []
     : problemsOfReading(report).filter(({ id }) => id === 'recipients-differ');
   const all = [...others, ...differing, ...additional];
-  // Only the services know what they uploaded last, and which recipients their recipients files contain.
+  // Keep the problems that only the services can detect. They know their most recent upload, and the content of their recipients files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
 }

@@ -24,7 +24,9 @@ const FLAG_FILES = [
 const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/config.yaml'];
 /** Matches the flag and the rest of its line, up to a comment or the soft thresholds. A comma or a backslash continues the line. */
 const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
-/** The kubelet trims the signal and its value. Source: `LangleSeparatedMapStringString` in k8s.io/component-base. */
+/**
+ * Matches one threshold. The kubelet ignores spaces around its name and value (`LangleSeparatedMapStringString` in k8s.io/component-base).
+ */
 const THRESHOLD = /\b([a-z]+\.[a-zA-Z]+)\s*(?:\\?<|\\u003c)\s*([\w.%]*)/g;
 
 /** Returns the percentage of a path's disk that must stay free to avoid evictions. It is 0 if no kubelet uses that disk. */
@@ -56,7 +58,7 @@ export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const given = document.get('evictionHard');
   if (faults.length > 0 || !isMap(given)) return undefined;
   return {
-    // Without this setting, the kubelet has no threshold for a signal that the file does not list.
+    // Unless `mergeDefaultEvictionSettings` is set, the kubelet applies only the eviction thresholds that the file lists.
     ...(document.get('mergeDefaultEvictionSettings') === true && DEFAULTS),
     ...Object.fromEntries(given.items.map(({ key, value }) => [String(key), String(value)])),
   };

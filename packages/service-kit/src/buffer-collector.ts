@@ -14,7 +14,7 @@ export interface BufferCollectorOptions {
   bufferBytes?: () => number;
   /** How much the buffers may grow since the last garbage collection before the next one is triggered. */
   growthBytesMax?: number;
-  /** The intervals between checks while idle, and while buffers are in heavy use. Each check reads a file in /proc. */
+  /** How often memory is checked while idle. The next option applies while buffers are in heavy use. Each check reads a file in /proc. */
   pollMs?: number;
   busyPollMs?: number;
   /** CPU time of this process. */
@@ -22,8 +22,8 @@ export interface BufferCollectorOptions {
 }
 
 /**
- * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. The limit is in CPU time, because on a busy machine a
- * limit in wall time would delay the collections while new buffers keep being allocated.
+ * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. A limit in wall time would not work on a busy machine:
+ * it would delay the collections while the process keeps allocating buffers.
  */
 const TIME_SHARE = 5;
 /** If the buffer memory changes faster than this, buffers are in heavy use. */

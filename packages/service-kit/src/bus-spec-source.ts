@@ -7,8 +7,8 @@ import { orCancelled } from './or-cancelled.ts';
 export function busSpecSource(bus: Bus): SpecSource {
   const documents = clusterSpecs(bus);
   /**
-   * The revision that was last read for each key. A watch begins by reporting all existing keys, and these revisions show which of them
-   * have really changed. An unreadable spec has revision 0.
+   * The NATS KV revision that was last read for each key. A new watch reports all existing keys, so these revisions are needed to tell
+   * which keys have really changed. An unreadable cluster configuration has revision 0.
    */
   const revisions = new Map<string, number>();
   const read = async (key: string): Promise<ReadSpec> => {

@@ -1,6 +1,6 @@
-// Compares retention policies. Rules of the same kind are compared by their amounts. Rules of different kinds, such as "the newest 7 full
-// snapshots" and "one per day for 30 days", can be compared only for a given schedule: by the age of the oldest snapshot that they keep,
-// and by the time between the kept snapshots.
+// Compares retention policies. Two rules of the same kind are compared by how much each keeps. Rules of different kinds, such as "the
+// newest 7 full snapshots" and "one per day for 30 days", can be compared only for a given backup schedule. That comparison uses the age of
+// the oldest snapshot that each rule keeps, and the time between the kept snapshots.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
@@ -35,8 +35,8 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
  * Returns whether a retention policy may delete backups that an earlier policy kept.
  * - Without `schedules`, each rule of the earlier policy must be covered by a rule of the same kind.
  * - With `windowReplacesCount`, a longer point-in-time window may replace a rule that keeps a number of full snapshots. This option is on
- *   by default if the earlier policy is the default policy. A single backup records the default policy even though the user has not chosen
- *   it.
+ *   by default if the earlier policy is the default policy. The reason is that a one-off backup records the default policy, although the
+ *   user has not chosen it.
  * - With `ignoresCount`, a rule that keeps a number of full snapshots cannot replace any other rule, because on-demand backups also count
  *   towards that number.
  */

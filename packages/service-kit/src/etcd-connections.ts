@@ -26,8 +26,8 @@ interface Entry {
  */
 const IDLE_MS = 60_000;
 /**
- * The interval between permission checks. The checks are spread out, because a watcher that starts capturing a hundred clusters has more
- * urgent requests to make.
+ * The pause between two checks of an etcd user's permissions. The checks are spread out because a watcher may start with a hundred clusters
+ * at once, and then has more urgent requests to make.
  */
 const RIGHTS_PERIOD_MS = 250;
 
@@ -103,8 +103,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Runs idempotent work with a borrowed connection. A connection rejects any cluster ID other than the first that it saw, and a restored
-   * cluster has a new ID. So after such a rejection, the work is retried once on a new connection.
+   * Runs idempotent work with a borrowed connection. A connection remembers the cluster ID of its first response, and rejects responses
+   * with a different ID. A restored cluster has a new ID, so after that rejection the work is retried once on a new connection.
    */
   async use<Result>(
     spec: ClusterSpec,
@@ -123,8 +123,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Tests a read from etcd as one of the spec's users. The test opens a new connection. The shared connection would hide the problem,
-   * because it keeps working after its credential files are gone.
+   * Tests a read from etcd as one of the cluster's configured etcd users. The test opens a new connection, because the shared connection
+   * keeps working even after its credential files are gone.
    * @throws EtcdOpsError ETCD_*
    */
   async tryAccess(spec: ClusterSpec, user: 'auth' | 'maintenanceAuth', signal: AbortSignal): Promise<void> {
@@ -155,8 +155,8 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * Makes later loans use these endpoints, until the configured endpoints change. Passing undefined switches back to the configured
-   * endpoints.
+   * Makes later calls of `borrow` use these endpoints, until the configured endpoints change. Passing undefined switches back to the
+   * configured endpoints.
    */
   setFallback(spec: ClusterSpec, endpoints: string[] | undefined): void {
     if (endpoints === undefined) this.#fallbacks.delete(spec.name);

@@ -176,8 +176,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
-    // Give each service a budget of 40 % of the memory limit. The watcher, the uploader and the restorer each plan to use only part of
-    // their budget, and together they plan for nearly 80 % of the limit.
+    // Give each service a budget of 40 % of the memory limit. The watcher, the uploader and the restorer share this process, and together
+    // they plan to use nearly two such budgets.
     memoryShare: 0.4,
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });

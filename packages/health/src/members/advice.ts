@@ -53,7 +53,7 @@ export const GIVE_ENDPOINTS = manual('give-endpoints', {
   zh: '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
 });
 
-/** A hint for repair commands, which only print the steps for each host unless they have SSH settings. */
+/** A hint about SSH for the repair commands. Without SSH settings, those commands print the steps for each host instead of running them. */
 export const WITH_SSH = {
   en: '(add --ssh user@host, unless init has saved the ssh addresses of the hosts)',
   zh: '（若 init 未保存主机，请加上 --ssh user@host）',
@@ -160,7 +160,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       }),
     });
   }
-  // While a member is missing, an unreachable endpoint may be that member's address, so it is not reported as unused.
+  // If a member has not been found, an unreachable endpoint may be that member's address. The endpoint is then not reported as unused.
   const isComplete = listed.value === 'yes' && members.every(({ status }) => status !== undefined);
   const unused = endpoints.filter(
     ({ status, failure }) => status === undefined && failure?.code === 'ETCD_UNREACHABLE',
@@ -200,7 +200,10 @@ export interface JoinFacts {
   isForeign?: boolean;
 }
 
-/** Returns the advice about a learner. By default, etcd accepts only one learner (`--max-learners`), so a dead one blocks the next join. */
+/**
+ * Returns the advice about a learner. By default, etcd accepts just one learner (`--max-learners`), so a dead learner prevents any other
+ * member from joining.
+ */
 export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }: JoinFacts): Diagnosis {
   if (isRunning) {
     return {
@@ -373,8 +376,8 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       en: `The members hold different data. ${en}.${keep.en}`,
       zh: `各成员的数据不一致。${zh}。${keep.zh}`,
     };
-    // The repair needs a connection to a member of the majority, to take the backup. If the damaged member is the leader, it also needs a
-    // connection to that member, to transfer the leadership.
+    // The repair takes a backup, so it needs a connection to a member of the majority. If the damaged member is the leader, the repair also
+    // needs a connection to the damaged member, to transfer the leadership.
     const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
     const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
     if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
@@ -423,7 +426,7 @@ function spaceAdvice({ room, alarms, listed, members }: Assessed): Advice | unde
   if (room.value !== 'no') return undefined;
   const isFull = alarms.some(({ kind }) => kind === 'NOSPACE');
   const { en, zh } = room.reason;
-  // The advice mentions disk space, because etcd does not report that an earlier defragmentation failed on a full disk.
+  // The advice mentions disk space, because a full disk may have made an earlier defragmentation fail. etcd does not report such a failure.
   const disk = formatBytes(Math.max(0, ...members.map(({ status }) => status?.dbInUseBytes ?? 0)));
   const lead = {
     en: `Make sure that each member has enough free disk space (up to ${disk}), and then shrink the database`,

@@ -25,7 +25,8 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
   const { endpoint } = client;
   const status = await orError(async () => await client.status(call));
   if (isEtcdOpsError(status)) {
-    // Some etcd versions require the role root for the status, whereas a read needs fewer permissions.
+    // If the status request is denied, try a read. Some etcd versions require the root role for the status, but a read needs fewer
+    // permissions.
     const read = status.code === 'ETCD_AUTH' ? await orError(async () => await client.linearizableRead(call)) : status;
     return { endpoint, failure: status, ...(isEtcdOpsError(read) ? {} : { readRevision: read.revision }) };
   }

@@ -11,8 +11,8 @@ export type PeerAnswer = 'listens' | 'refuses' | 'silent';
 
 export interface AskAddressOptions {
   /**
-   * A connection that is closed within this time counts as refused, because a TCP load balancer accepts connections even without a running
-   * member.
+   * If the other end closes the connection within this time, the connection is treated as refused. This is needed because a TCP load
+   * balancer accepts connections even if no member runs behind it.
    */
   stayOpenMs?: number;
   dial?: typeof connect;

@@ -48,7 +48,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   );
   const quorum = judgeQuorum(facts);
   const { sides } = facts;
-  // The sides of a split brain are not compared, because the larger side is not necessarily the right one.
+  // In a split brain, the members' data is not compared, because the larger group of members is not necessarily the right one.
   const comparison = compareMembers(sides === undefined ? facts.members : []);
   // Members are queried at slightly different times, so a follower may appear to be ahead of the leader.
   const newestRaftIndex = (member: MemberFacts): number => {
@@ -98,7 +98,7 @@ const no = (reason: LocalizedText): UndatedFact => ({ value: 'no', reason });
 const unknown = (reason: LocalizedText): UndatedFact => ({ value: 'unknown', reason });
 const NOT_LISTED = unknown({ en: 'the members are not known', zh: '成员列表未知' });
 
-/** Overrides the cluster-wide facts during a split brain, because each side may look healthy on its own. */
+/** Overrides the cluster-wide verdicts during a split brain, because each of the separate clusters may look healthy on its own. */
 function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equal' | 'writable'> {
   return { listed: split, leader: split, equal: split, writable: { ...split, value: 'unknown' } };
 }

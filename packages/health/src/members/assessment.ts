@@ -68,7 +68,7 @@ export interface Assessment extends ClusterVerdict {
 export interface Votes {
   /** Voting members, including stopped ones; learners do not count. */
   voters: number;
-  /** The number of members that respond, whose data is not known to differ and that, if there is a quorum, are up to date. */
+  /** The number of members that respond and are not known to have diverged. If there is a quorum, a member must also be up to date. */
   healthy: number;
   /** The number of members that cannot be reached from this host. */
   unknown: number;
@@ -139,7 +139,8 @@ export const MANUAL_STEPS = [
 ] as const;
 
 /**
- * The remedy for a problem. If it has both a manual step and a command, the command is the fallback for when the manual step is impossible.
+ * The remedy for a problem. If it has both a manual step and a command, the user should run the command only if the manual step is
+ * impossible.
  */
 export interface WayOut {
   /** A step that the operator must take manually. */

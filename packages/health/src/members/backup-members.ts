@@ -12,7 +12,7 @@ import { AdvisedError } from './way-out.ts';
 /** The timeout after which a member is left out of the comparison, so that a slow member does not delay every backup. */
 const READ_TIMEOUT_MS = 2_000;
 
-/** The members that are safe to back up from, when not all are. */
+/** The members that are safe to back up from. It is used if some other members are unsafe. */
 export interface BackupMembers {
   endpoints: string[];
   /** How the excluded members differ. */
@@ -20,9 +20,10 @@ export interface BackupMembers {
 }
 
 /**
- * Keeps a backup from being taken from a diverged member. If the members hold different data, it returns the majority's endpoints. In a
- * split brain, it returns those of the side (one of the separate clusters) that was being backed up. Otherwise it returns undefined. It
- * does so for an unreachable cluster too, because the backup reports that error itself.
+ * Chooses the members to back up from, so that no backup comes from a diverged member. If the members hold different data, it returns the
+ * majority's endpoints. In a split brain, the members form separate clusters (sides), and it returns the endpoints of the side that was
+ * being backed up. In all other cases it returns undefined. That includes an unreachable cluster, because the backup itself reports that
+ * error.
  * @param options.captured The last revision that a watcher has captured.
  * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER in a split brain, unless a watcher follows one side.
  */

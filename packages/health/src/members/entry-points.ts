@@ -11,8 +11,8 @@ import { AdvisedError } from './way-out.ts';
 /** A member whose peer URL does not answer within this time counts as frozen. */
 const HANG_MS = 2_000;
 /**
- * The longer timeout that applies if a different etcd responds at an endpoint. With the short timeout, a slow majority could count as
- * frozen, and the different etcd would be backed up instead of the real cluster.
+ * The longer timeout for a peer URL, which applies if an etcd of a different cluster responds at one of the endpoints. With the short
+ * timeout, a slow majority could be mistaken for frozen, and that other etcd would be backed up instead of the real cluster.
  */
 const HANG_BESIDE_OTHER_MS = 10_000;
 
@@ -27,8 +27,8 @@ export interface EntryPoints {
 
 /**
  * Chooses the connections through which a cluster is inspected. The configured endpoints (`given`) may be down, or may lead to an etcd that
- * restarted as another cluster. Unless one of them serves a linearizable read with the expected cluster id, the members that were
- * `recorded` with the backups are tried, too. If nothing answers at all, `askReturned` tries former members.
+ * restarted as another cluster. If none of them serves a linearizable read with the expected cluster id, the function also tries the
+ * members whose addresses were saved with the backups (`recorded`). If nothing responds at all, `askReturned` tries former members.
  */
 export async function findEntryPoints(
   given: Link[],
@@ -58,8 +58,8 @@ export async function findEntryPoints(
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
   ];
-  // Accept a loopback endpoint if it has the port of a recorded member. A standby daemon has never recorded its endpoint, so there is
-  // nothing else to match it with.
+  // Accept a loopback endpoint if its port matches a member that was saved with the backups. A standby daemon has never saved its own
+  // endpoint, so the port is all that can be compared.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
   const isOfStandby = (url: string): boolean => dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
   const isRecordApplicable =
@@ -72,7 +72,7 @@ export async function findEntryPoints(
   if (others.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
     others.push(...(await askReturned()));
   }
-  // A single old member that has come back must not be preferred to the cluster that was restored while it was down.
+  // The cluster may have been restored while one old member was down. If that member comes back alone, prefer the restored cluster.
   const isAlive = others.some(hasServed) || others.length * 2 > recordedVoters(recorded).length;
   if (foreign.length > 0 ? !isAlive : others.length === 0) return { links: given, recorded };
   const kept = given
@@ -95,8 +95,9 @@ export function recordedUrls(members: readonly MemberInfo[], access: EtcdAccess)
 }
 
 /**
- * Returns the connections to former members that have a quorum again, and still list a recorded member. That happens if one member was
- * restarted as a cluster of its own while the others were down. `ask` must accept any cluster id.
+ * Returns the connections to former members that have regained a quorum, and whose member list still includes a member that was saved with
+ * the backups. That happens if one member was restarted as a cluster of its own while the others were down. `ask` must accept any cluster
+ * id.
  */
 export async function findReturned(
   access: EtcdAccess,
@@ -137,9 +138,9 @@ export function superseded(
 }
 
 /**
- * Returns the former members that still run the cluster from before a recovery. etcd accepts only one learner, so only one of these members
- * has a placeholder learner in the member list. While that placeholder exists, the other former members are probed at their peer URLs,
- * which respond even without a quorum.
+ * Returns the former members that still run the cluster from before a recovery. The recovery adds a learner to the new cluster as a
+ * placeholder for one of these members. It cannot add more, because etcd accepts just one learner. While that placeholder exists, the other
+ * former members are probed at their peer URLs, which respond even without a quorum.
  */
 export async function findLeftOut(
   { former }: RecordedCluster,
@@ -150,8 +151,8 @@ export async function findLeftOut(
   const ifRunning = async (member: MemberInfo): Promise<MemberFacts[]> => {
     const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
     if (url === undefined) return [];
-    // If the peer URL does not respond, it may have rejected this client's certificate, and the etcd counts as the old member. If it
-    // responds, its cluster is checked, because another cluster may have reused the address.
+    // A peer URL that returns no cluster id may have rejected this client's certificate, so assume that the old member runs there. If it
+    // does return a cluster id, check the id, because another cluster may have reused the address.
     const found = await readPeerCluster(url, tls);
     const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
     return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
@@ -162,7 +163,10 @@ export async function findLeftOut(
   return (await Promise.all(unlisted.map(ifRunning))).flat();
 }
 
-/** Returns the recorded voters that are missing from a member list, if they are a majority. */
+/**
+ * Returns the voting members that were saved with the backups but are missing from a member list, if they are a majority of the saved
+ * voters.
+ */
 export function unlistedMajority(recorded: RecordedCluster, list: readonly MemberInfo[]): MemberInfo[] {
   const voters = recordedVoters(recorded);
   // Match members by either id or peer URL, because a restore changes the ids, and a move changes the peer URLs.
@@ -171,9 +175,9 @@ export function unlistedMajority(recorded: RecordedCluster, list: readonly Membe
 }
 
 /**
- * Returns the recorded voters that are missing from a member list but still run, if they are a majority. A member that was properly removed
- * would have stopped. So if such a majority exists, the member list does not come from the real cluster. Only peer URLs are probed, which
- * needs no login.
+ * Looks for voting members that were saved with the backups, are missing from a member list, and are still running. Returns them if they
+ * are a majority of the saved voters. A properly removed member would have stopped, so a running majority means that the member list does
+ * not come from the real cluster. The function probes only peer URLs, which need no login.
  */
 export async function findMajorityElsewhere(
   recorded: RecordedCluster,

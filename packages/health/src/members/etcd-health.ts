@@ -22,8 +22,8 @@ const TIMEOUT_MS = 3_000;
 const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 
 /**
- * Assesses all clusters in parallel, and returns the results by name. Unreachable clusters are left out unless `withSilent` is
- * set, which is for callers that have no watcher to report the outage.
+ * Assesses all clusters in parallel, and returns the results by name. Unreachable clusters are left out unless `withSilent` is set. A
+ * caller sets that option if no watcher service is running to report the outage.
  */
 export async function askMembers(
   specs: readonly ClusterSpec[],

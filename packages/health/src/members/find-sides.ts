@@ -101,7 +101,10 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   return { sides: [], removed: [...new Map(removed.map((one) => [one.id, one])).values()].toSorted(byName) };
 }
 
-/** Describes one side of a split brain. Its member list may be stale, so members that answer on another side are left out. */
+/**
+ * Describes one side (separate cluster) of a split brain. A member that this side still lists is left out if it responds as part of another
+ * side.
+ */
 function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLink[])[]): Side {
   const [link] = group as [ListingLink];
   const others = all.filter((other) => other !== group).flat();
@@ -122,8 +125,9 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
 }
 
 /**
- * Returns whether an etcd runs at the addresses of a listed member. Only then do clusters with different ids count as a split brain. The
- * peer URL alone is not enough, because unrelated clusters in separate networks often use the same peer URLs.
+ * Returns whether an etcd runs at the addresses of a member in another etcd's member list. Two clusters with different ids are a split
+ * brain only in that case. A matching peer URL alone is not enough, because unrelated clusters in separate networks often use the same peer
+ * URLs.
  */
 function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
   const own = list.find(({ id }) => id === facts.status!.memberId);

@@ -33,7 +33,7 @@ export function hashRange({ revision, compactRevision }: HashKv): string {
   return `${revision} ${compactRevision}`;
 }
 
-/** Hashes the members one at a time, so that a quorum keeps serving writes. The first answer decides the revision. */
+/** Hashes the members one at a time, so that a quorum keeps serving writes. All are hashed at the revision of the first response. */
 async function hashRound(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   const answers = new Map<bigint, HashKv | EtcdOpsError>();
   let revision: number | undefined;
@@ -109,7 +109,7 @@ async function requestHash(
       message: `${client.endpoint} led to a different member than ${memberName(member)}`,
     });
   }
-  // The peer URL serves HashKV for a learner, which refuses it to clients, and for a member whose client URL is unreachable.
+  // Request HashKV at the peer URL in two cases: for a learner, which refuses HashKV from clients, and if the client URL is unreachable.
   const [peerUrl] = urlsFromHere(peerUrls, access.endpoints);
   const runs = status !== undefined || (peer === 'listens' && member.isConnected !== false);
   if (!runs || revision === undefined || peerUrl === undefined) return undefined;
@@ -121,8 +121,8 @@ async function requestHash(
 }
 
 /**
- * Requests HashKV at `revision`. If that is the member's newest revision (`head`), it is requested as revision 0 instead. When asked by
- * number for the revision of a compaction, etcd returns a hash that it cached at that compaction (server/storage/mvcc/hash.go). The cached
+ * Requests HashKV at `revision`. If that is the member's newest revision (`head`), the request uses revision 0 instead, to avoid etcd's
+ * cache. etcd caches a hash at each compaction, and returns it if a request names that revision (server/storage/mvcc/hash.go). The cached
  * hash would not show later damage, and a restarted member no longer has it.
  */
 async function hashAt(

@@ -18,7 +18,7 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
       { id: 'majority-elsewhere', since: etcd.problemsSince?.['majority-elsewhere'], facts: { members: elsewhere } },
     ];
   }
-  // In a split brain, the other facts mix data from all sides, so they are ignored.
+  // In a split brain, the remaining fields of the report mix data from the separate clusters, so they are ignored.
   const problems: HealthProblem[] =
     sides === undefined
       ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
@@ -40,8 +40,8 @@ function names(members: readonly Member[]): string[] {
 }
 
 /**
- * Returns the members that were down during a recovery, and now run again outside the recovered cluster. Such a recovery is recognised by
- * the learner that it adds as a placeholder (`replacement`).
+ * Returns the members that were down during a recovery, and now run again outside the recovered cluster. Such a recovery is detected by a
+ * learner in the member list, which the recovery added as a placeholder (`replacement`).
  */
 function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
   const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
@@ -53,7 +53,7 @@ function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
   const voting = members.filter(({ learner }) => learner !== true);
   const silent = voting.filter(({ version }) => version === undefined);
   const counts = { voters: verdict?.voters ?? voting.length, answering: voting.length - silent.length };
-  // Watchers up to 0.2 send no verdict and no states.
+  // Watchers of etcd-ops 0.2 and earlier send neither a verdict nor the states of the members.
   const quorum = verdict?.quorum ?? (counts.answering > counts.voters / 2 ? 'yes' : 'no');
   if (quorum !== 'yes') {
     return [{ id: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', facts: { ...counts, members: names(silent) } }];

@@ -55,11 +55,11 @@ export interface Side {
 
 /** What one side of a split brain has written since the sides diverged. */
 export interface SideWrites {
-  /** The last revision that all sides share. Unless `isExact` is set, the sides may have diverged at or before this revision. */
+  /** The newest revision that all the separate clusters have in common. Unless `isExact` is set, this is only an upper bound. */
   since: number;
   isExact: boolean;
   revisions: number;
-  /** The first keys that were written, as text. */
+  /** The earliest few keys that this side wrote after the divergence, as text. */
   keys: string[];
   hasMoreKeys: boolean;
 }

@@ -12,8 +12,8 @@ export function usableUrls(advertised: readonly string[], { endpoints, tls }: Et
 }
 
 /**
- * Filters URLs that come from the backups. An attacker who can write to the bucket could record an address to collect etcd's password. So
- * if a password is configured, the only URLs used are loopback URLs, and those of servers that the given CA verifies.
+ * Filters member URLs that were read from the backups. An attacker who can write to the bucket could add an address there to collect etcd's
+ * password. So if a password is configured, only two kinds of URL are kept: loopback URLs, and URLs of servers that the given CA verifies.
  */
 export function trustedUrls(recorded: readonly string[], access: EtcdAccess): string[] {
   const { auth, maintenanceAuth, tls } = access;

@@ -2,8 +2,8 @@ import type { MemberStatus } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 
 /**
- * How long a member's quota is cached if it is unknown or almost used up. The entry must expire, because a follower can restart with a new
- * quota without the restart being noticed.
+ * How long a member's quota is cached if the quota is unknown or almost used up. The entry must expire, because etcd-ops may not notice
+ * that a follower has restarted with a new quota.
  */
 const AGE_MS_MAX = { unknown: 300_000, almostFull: 30_000 };
 

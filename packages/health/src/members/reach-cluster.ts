@@ -59,8 +59,8 @@ export async function surveyCluster(
 }
 
 /**
- * Returns the endpoints for an ordinary etcd client: the configured ones, unless the recorded cluster is reachable only through other
- * members.
+ * Returns the endpoints for an ordinary etcd client. These are normally the configured endpoints. If the backed-up cluster can be reached
+ * only through other members, it returns the endpoints of those members.
  */
 export async function findReachableEndpoints(access: EtcdAccess): Promise<string[]> {
   if (access.recorded === undefined) return access.endpoints;
@@ -95,7 +95,10 @@ export async function followMajority(
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }
 
-/** Returns the majority's endpoints if no configured endpoint leads to the majority. Without a quorum, any responding member counts. */
+/**
+ * Returns the majority's endpoints if no configured endpoint leads to the majority. If there is no quorum, every member that responds is an
+ * acceptable fallback.
+ */
 export function chooseFallback(
   cluster: Assessment,
   { endpoints, recorded }: Pick<EtcdAccess, 'endpoints' | 'recorded'>,
@@ -114,7 +117,7 @@ export function chooseFallback(
   const isReached = facts.endpoints.some(
     ({ endpoint, status }) => endpoints.includes(endpoint) && usable.some(({ id }) => id === status?.memberId),
   );
-  // Endpoints of several clusters need a fallback too, because the client refuses to connect to such a mixture.
+  // A fallback is also needed if the configured endpoints lead to different clusters, because the client then refuses to connect.
   const isMixed = new Set(facts.endpoints.flatMap(({ status }) => status?.clusterId ?? [])).size > 1;
   return (isReached && !isMixed) || usable.length === 0 ? undefined : usable.map(({ endpoint }) => endpoint!);
 }

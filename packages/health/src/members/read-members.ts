@@ -68,7 +68,7 @@ export interface ReaderOptions {
    * member.
    */
   isPolling?: boolean;
-  /** Caches the quotas between readings. With `false`, the members' settings are not read at all. */
+  /** Caches the quotas from one query of the cluster to the next. With `false`, the members' settings are not read at all. */
   quotas?: QuotaCache | false;
 }
 
@@ -83,8 +83,8 @@ export interface ObserveOptions {
    */
   isMajorityEnough?: boolean;
   /**
-   * Set by callers that display a split brain instead of failing on it. With `writes`, the result includes what each side has written. With
-   * `sides`, that is omitted, because it requires a watch of each side's history.
+   * Set by callers that display a split brain instead of failing on it. With `writes`, the result includes what each of the separate
+   * clusters has written. With `sides`, the writes are omitted, because finding them requires a watch of each cluster's history.
    */
   split?: 'sides' | 'writes';
 }
@@ -100,8 +100,8 @@ const HASHED_BYTES_MAX = 100_000_000;
 /** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
 const DIALS_TO_DETECT_BALANCER = 4;
 /**
- * How many connections per member are opened to a load balancer. With this many, a balancer that chooses at random misses a member only
- * once in 3,000 readings.
+ * How many connections per member are opened to a load balancer. With this many, a balancer that chooses at random misses a member in only
+ * one of 3,000 queries of the cluster.
  */
 const DIALS_PER_MEMBER = 8;
 /**
@@ -123,8 +123,8 @@ export async function readMembers(
 }
 
 /**
- * Queries the members of a cluster. It keeps its connections open, because behind a TCP load balancer only an open connection leads to a
- * known member.
+ * Queries the members of a cluster. It keeps its connections open, because a new connection through a TCP load balancer could lead to a
+ * different member.
  */
 export class MemberReader implements Disposable {
   readonly #access: EtcdAccess;
@@ -159,7 +159,7 @@ export class MemberReader implements Disposable {
     for (const client of [...this.#opened, ...this.#outsiders.values()]) client[Symbol.dispose]();
   }
 
-  /** Returns the connection on which that member answered in the last reading. */
+  /** Returns the connection on which the given member responded during the most recent query of the cluster. */
   clientOf({ id }: Pick<MemberInfo, 'id'>): EtcdMember {
     const client = this.#clients.get(id);
     if (client !== undefined) return client;
@@ -188,11 +188,12 @@ export class MemberReader implements Disposable {
         message: { en: 'No etcd endpoint is given', zh: '没有给出 etcd 的 endpoint' },
       });
     }
-    // Each address is queried only once per reading, because an unreachable address costs a whole timeout.
+    // Query each address just once during this call, because every request to an unreachable address waits for the whole timeout.
     const answered = new Map<string, Promise<Link>>();
     const ask = async (url: string): Promise<Link> => {
       if (!answered.has(url)) answered.set(url, this.#ask(this.#clientAt(url), call));
-      // A cached answer is checked against the cluster id, because an impostor can have the id of the member that it replaced.
+      // Check the cluster id of a cached response too. An etcd of another cluster can have the same member id as the member that it
+      // replaced.
       return rejectOtherCluster(await answered.get(url)!, this.#clusterId);
     };
     const askReturned = (): Promise<Link[]> =>
@@ -211,8 +212,8 @@ export class MemberReader implements Disposable {
     const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#list(ordered, call);
     const listed = isEtcdOpsError(list) ? [] : list;
     const links = await this.#locate(listed, ordered, { ask, call });
-    // Also query the recorded members that are missing from the list. A cluster's first member that restarts without its data keeps the old
-    // cluster id, but lists only itself.
+    // Also query the members that were saved with the backups but are missing from the member list. The list may be wrong: if the member
+    // that founded a cluster restarts without its data, it keeps the old cluster id, but lists only itself.
     const known = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
       recordedUrls(known ? unlistedMajority(known, listed) : [], this.#access).map(ask),
@@ -334,7 +335,7 @@ export class MemberReader implements Disposable {
       list.map(async (info) => {
         const own = ownClientUrls(info, list);
         const tried = given.filter(({ client }) => isAmong(client.endpoint, own));
-        // A poll needs no second connection to the member behind a loopback endpoint.
+        // When polling, a member that responds at a loopback endpoint does not need a second connection at its own address.
         const enough = this.#options.isPolling === true ? given : tried;
         if (isFollowed && !enough.some((link) => isOf(link, info.id))) {
           const open = usableUrls(own, this.#access).filter(
@@ -403,7 +404,8 @@ export class MemberReader implements Disposable {
     const isHidden = isPolling && !this.#answered.has(id) && (await connected())?.includes(id) === true;
     const known = { connected: connected(), clusterId: this.#clusterId, timeoutMs: this.#timeoutMs };
     const explanation = isHidden ? { isConnected: true } : await explainSilence(member, this.#access, known);
-    // Only a connected member's diagnosis is cached, so that a member that is merely restarting does not count as lost for long.
+    // Cache the diagnosis only if the other members are still connected to this member. Otherwise a member that is merely restarting would
+    // be reported as lost until the cache entry expires.
     if (explanation.isConnected === true) {
       this.#explained.set(id, { state, untilMs: performance.now() + EXPLAINED_MS, explanation });
     }
@@ -417,7 +419,7 @@ export class MemberReader implements Disposable {
    */
   async #readActualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
     const { id, endpoint = '', clientUrls, peerUrls, status, isShared } = member;
-    // Through a load balancer, the flags may be those of another member.
+    // A response through a load balancer may show the command-line flags of a different member.
     if (this.#options.quotas === false || isShared === true || this.#listed === undefined) return undefined;
     const { list } = this.#listed;
     const state = [endpoint, clientUrls, peerUrls, status?.raftTerm].join();

@@ -3,12 +3,12 @@ import { isEtcdOpsError, keyText, orError, responseTimeout, scanKeyValue } from 
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { SideWrites } from './member-facts.ts';
 
-/** How many revisions back the comparison starts, counted from the lowest current revision of the sides. */
+/** How many past revisions are compared. They are counted back from the current revision of the cluster that is furthest behind. */
 const COMPARED_REVISIONS_MAX = 10_000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 const KEYS_NAMED_MAX = 5;
 
-/** The rows of one revision. */
+/** The key changes (rows) of one revision. */
 export interface RevisionRows {
   digest: string;
   keys: string[];

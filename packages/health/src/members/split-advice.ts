@@ -22,8 +22,8 @@ export function splitSentences(sides: readonly Side[]): LocalizedText[] {
 }
 
 /**
- * Returns the advice for a split brain. It recommends no side, because neither a majority of members nor a higher revision shows which
- * writes matter.
+ * Returns the advice for a split brain. It does not recommend which of the separate clusters to keep. Neither a majority of members nor a
+ * higher revision shows which cluster has the writes that matter.
  */
 export function splitAdvice(sides: readonly Side[]): Advice {
   const sentences = splitSentences(sides);
@@ -86,7 +86,9 @@ function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choic
   };
 }
 
-/** Returns the command that rejoins members to a cluster. It includes the URLs of those that are not in the cluster's member list. */
+/**
+ * Returns the command that rejoins members to a cluster. If a member is not in the cluster's member list, the command includes its URLs.
+ */
 export function rejoinWords(members: readonly MemberInfo[], listed: readonly MemberInfo[]): string[] {
   const entryOf = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
     listed.find((one) => one.peerUrls.some((url) => isAmong(url, peerUrls)));

@@ -12,8 +12,8 @@ export function isHealthy({ state }: AssessedMember): boolean {
 }
 
 /**
- * Returns whether a member counts towards the quorum. As in etcd's own checks of a membership change, being connected to its peers is
- * enough.
+ * Returns whether a member counts towards the quorum. It is enough that the member is connected to its peers. etcd uses the same test
+ * before it changes the membership.
  */
 export function hasVote(member: AssessedMember): boolean {
   return !member.isLearner && (isHealthy(member) || (member.state === 'unreachable' && member.isConnected === true));

@@ -15,18 +15,18 @@ import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
- * An alarm about a suspicious deletion. If it was read from the repository, it has little more than `id` and `pin`. Older restorers omit
- * `pin` and `command`.
+ * An alarm about a suspicious deletion. An alarm that was read from the repository has few fields besides `id` and `pin`. Earlier versions
+ * of the restorer service omit `pin` and `command`.
  */
 export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
-/** The state before a data loss. Only a process that has read the repository knows it. */
+/** The cluster's state before a data loss. It is available only to a process that has read the repository. */
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
   pin?: string;
-  /** Whether the loss happened within one timeline, in which case no pin is created. */
+  /** Whether the loss happened without starting a new backup history (timeline). In that case, the earlier state is not pinned. */
   isSameTimeline?: boolean;
-  /** Whether the loss is unresolved, which means that etcd restarted without that state. */
+  /** Whether the loss is unresolved, which means that etcd restarted without the data that it had before the loss. */
   isOpen?: boolean;
 }
 

@@ -237,8 +237,8 @@ export const ETCD_PROBLEMS = {
   }),
 
   /**
-   * Of the `members` that are down, `cutOff` are running but have no connection to the leader. For those in `foreign`, a different cluster
-   * runs at their address.
+   * `members` lists the members that are down. `cutOff` lists those of them that are running but have no connection to the leader.
+   * `foreign` lists those at whose address a different cluster runs.
    */
   'member-down': problemKind<Voters & { cutOff: string[]; foreign?: string[]; hanging?: string[] }>({
     severity: 'warning',

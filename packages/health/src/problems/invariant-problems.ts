@@ -77,7 +77,7 @@ type WeakenedFacts = {
   heldUntil?: string;
   destination?: string;
   retentions?: { from: PolicySettings; to: PolicySettings };
-  /** Whether the cause is an edit that shortened a duration to less than a day. */
+  /** Whether the cause is a configuration change that shortened a retention period to less than a day. */
   isEdit?: boolean;
 };
 

@@ -8,9 +8,9 @@ export const SEVERITIES = ['critical', 'warning'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /**
- * The cluster states that the HTTP API and the operator report. Each problem may map to one of these states, and a cluster gets the
- * earliest such state in this list. Programs depend on these names and their order, so a new kind of problem must use an existing state or
- * none.
+ * The cluster states that the HTTP API and the operator report. Each problem may map to one of these states. If a cluster's problems map to
+ * several states, the state that comes first in this list is reported. Programs depend on these names and their order, so a new kind of
+ * problem must use an existing state or none.
  */
 export const CLUSTER_STATES = [
   'no-quorum',
@@ -74,7 +74,7 @@ export function describeCause(failure: Failure): { cause: LocalizedText; remedy:
   }
   const given = failure.remedy === undefined ? {} : { remedy: failure.remedy };
   const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...given });
-  // Older services send no `facts`, and most Chinese messages need them. Without facts, the English text is used.
+  // Earlier versions of the services send no `facts`, which most Chinese messages need. The English text is then used for both languages.
   const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
   return { cause, remedy: (say) => failureTexts(error, say).remedy };
 }

@@ -10,8 +10,8 @@ export interface ProblemRule {
   /** The invariant that is false while this problem lasts. */
   breaks?: InvariantId;
   /**
-   * An invariant that this problem may or may not make false. If the invariant is false, this problem is its explanation. For example,
-   * damage may affect only old backups.
+   * An invariant that this problem makes false only in some cases. For example, damage may affect just the old backups. If the invariant is
+   * false, this problem is reported as the reason.
    */
   explains?: InvariantId;
   /** These invariants cannot be reported as true while the problem lasts. */
@@ -21,8 +21,8 @@ export interface ProblemRule {
   /** Problems in the same group share one alert. By default, each kind of problem is its own group. */
   group?: string;
   /**
-   * The fact by which alerts are separated, like a label in Prometheus. For example, with `service`, each missing service gets its own
-   * alert.
+   * The field of the problem that separates its alerts, like a label in Prometheus. For example, with `service`, each missing service gets
+   * its own alert.
    */
   per?:
     | 'id'
@@ -36,7 +36,7 @@ export interface ProblemRule {
     | 'host'
     | 'node'
     | 'name';
-  /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
+  /** A firing alert is sent again when this field of the problem changes, for example when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
   /**
    * The groups of problems that can cause this problem. While their alerts fire, this problem's alert is inhibited. A leading slash marks a
@@ -56,11 +56,11 @@ type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
 type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
 /**
- * An alert delay that is longer than an election or the restart of a single member. It leaves 30 seconds for detecting the problem and
- * delivering the alert.
+ * An alert delay that is longer than a leader election or the restart of a single member. It is short enough to leave 30 seconds for
+ * detecting the problem and delivering the alert.
  */
 const ELECTION = 25_000;
-/** An alert delay for problems that are also reported by an event. It lets the event arrive first, because the event has more details. */
+/** An alert delay for problems that also trigger an event notification. The event has more details, so the delay lets it arrive first. */
 const AFTER_EVENT = 20_000;
 /** An alert delay that allows for the reboot of a host. */
 const REBOOT = 150_000;
@@ -97,7 +97,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
-  // After an outage of all hosts, the standbys' records have expired, and the hosts may boot in any order.
+  // After an outage of all hosts, every standby's record has expired. The delay gives the standbys time to boot, in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
   // The delay leaves time to copy new certificates or keys to one machine after another.
   'machine-unable': { per: 'host', delayMs: MINUTE },
@@ -119,7 +119,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
     group: 'storing',
     causes: [...UNCAPTURED, NO_UPLOADER, NO_WATCHER],
   },
-  // A task stays failed after the outage that caused the failure has ended, until the task runs again.
+  // When an outage ends, a task that failed because of it is still reported as failed until the task runs again.
   'backup-fails': {
     explains: 'chain',
     obscures: ['history'],
@@ -184,8 +184,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
 };
 
 /**
- * The groups that can cause each class of failure. They override the rule's `causes`, because the error is more specific than the kind of
- * problem. For example, a refused login or a NATS server that rejects writes stops both the capture and every task.
+ * The groups of problems that can cause each class of failure. They override the `causes` in a problem's rule, because an error is more
+ * specific than the kind of problem. For example, a refused login stops both the capture of changes and every task. So does a NATS server
+ * that rejects writes.
  */
 const CAUSES_OF_FAILURES: Readonly<Record<FailureClass, readonly string[]>> = {
   outage: OUTAGE_IDS,

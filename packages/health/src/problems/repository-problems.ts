@@ -145,8 +145,8 @@ export const REPOSITORY_PROBLEMS = {
   'check-fails': probeKind('critical'),
 
   /**
-   * `damage` is set if the cause is damaged backup files. That case does not have its own problem id, because alerts and the exit code of
-   * `check` depend on it.
+   * `damage` is set if the test restore failed because backup files are damaged. Damage has no problem id of its own, because alerts and
+   * the exit code of `check` depend on the id `proof-failed`.
    */
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
     severity: 'warning',

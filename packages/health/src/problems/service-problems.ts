@@ -140,7 +140,7 @@ export const SERVICE_PROBLEMS = {
     },
   }),
 
-  /** `isRecorded` means that the standby is registered in the repository, and not only known on its own host. */
+  /** `isRecorded` is true if the standby is registered in the repository. Otherwise the standby is known only on its own host. */
   'standby-down': problemKind<{ host: string; isRecorded?: boolean }>({
     severity: 'warning',
     page: 'kubernetes.md#back-up-this-kubeadm-cluster',
@@ -158,8 +158,8 @@ export const SERVICE_PROBLEMS = {
   }),
 
   /**
-   * The error is in the field `reason`, not `failure`. A `failure` would be counted as a fault of etcd or the store, but this work succeeds
-   * on another machine.
+   * The error is in the field `reason`, because an error in `failure` would be treated as a fault of etcd or the store. Neither is at fault
+   * here: the same work succeeds on another machine.
    */
   'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
     severity: 'warning',

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
 
 /**
- * The folder of the record in which `etcd-ops recover --ssh` saves its progress. Every host has a copy, so that any workstation can resume
- * the recovery. Only root may write there, and the daemon may read it.
+ * The directory in which `etcd-ops recover --ssh` keeps its progress record. Every host has a copy of the record, so that the recovery can
+ * be resumed from any workstation. Only root may write to the directory, and the daemon may read it.
  */
 export const RECORD_FOLDER = '/var/lib/etcd-ops-recover';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
@@ -50,12 +50,13 @@ const recordSchema = z.object({
   /** The paths of the files on this host that exist only while a recovery keeps a service stopped. */
   stopFiles: z.object({ etcd: z.string(), kubernetes: z.array(z.string()) }).optional(),
   /**
-   * Set for an undo that bumps the revision. Such an undo has the action `cluster`, and restores the data that the earlier recovery kept.
+   * Set if this run reverts an earlier recovery and also bumps the revision. The run then has the action `cluster`, and restores the old
+   * data that the earlier recovery kept.
    */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
   /**
-   * The value of --store-as-of. It is not included in `wish`, because version 0.6 compares `wish` with its own flags to decide whether to
-   * resume.
+   * The value of --store-as-of. It is kept out of `wish` (the flags that chose the state to restore), because version 0.6 resumes a
+   * recovery only if `wish` matches its own flags.
    */
   storeAsOf: z.iso.datetime().optional(),
 });
@@ -125,8 +126,8 @@ export function isRecent({ updatedAt = '' }: HostRecord, nowMs: number): boolean
 }
 
 /**
- * Returns the flags with which a later run of `recover` selects the same state to restore. An undo reads no backups, so it does not get
- * --store-as-of.
+ * Returns the flags with which a later run of `recover` selects the same state to restore. A run that reverts an earlier recovery reads no
+ * backups, so its flags omit --store-as-of.
  */
 export function stateFlags(record: HostRecord): string[] {
   const { wish, storeAsOf } = record;

@@ -53,8 +53,9 @@ export function hasSwapped(reached: StepName | 'done'): boolean {
 }
 
 /**
- * Returns the steps that are left after an interruption in the step `reached`. Before the swap, all steps are repeated, because the old
- * cluster may have accepted more writes. After the swap, the data is not restored again, because the new cluster may have accepted writes.
+ * Returns the steps that are left after an interruption in the step `reached`. If no data directory has been replaced yet, all steps are
+ * repeated, because the old cluster may have accepted more writes. Once the replacement has begun, the data is not restored again, because
+ * the new cluster may have accepted writes.
  */
 export function stepsLeft(action: HostAction, reached?: StepName): StepName[] {
   const order: readonly StepName[] = ORDERS[action];

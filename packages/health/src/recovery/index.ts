@@ -1,6 +1,6 @@
 /**
- * The progress record that `etcd-ops recover --ssh` keeps on each host. The recovery writes it, and the health report reads it, so that an
- * outage which an interrupted recovery has caused is reported with the command that resumes it.
+ * The progress record that `etcd-ops recover --ssh` keeps on each host. The recovery writes the record, and the health report reads it. If
+ * an interrupted recovery causes an outage, the report can then show the command that resumes the recovery.
  */
 export {
   newClusterId,

@@ -60,8 +60,8 @@ function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | u
 }
 
 /**
- * Adds an unfinished recovery to a list of problems. If the recovery causes an outage, it is attached to the outage problem, whose advice
- * is then to resume the recovery. Otherwise it is added as a separate problem.
+ * Adds an unfinished recovery to a list of problems. If the recovery is causing an outage, the recovery's details are added to the outage
+ * problem, which then advises resuming the recovery. Otherwise the recovery is added as a separate problem.
  */
 export function withRecovery(problems: readonly HealthProblem[], recovery: RecoveryFacts | undefined): HealthProblem[] {
   if (recovery === undefined) return [...problems];

@@ -25,7 +25,7 @@ export function reportFromStatus(
   { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
 ): ClusterReport {
   const { cluster, owner, position, last, mirrors, unableMachines, failures = [] } = status;
-  // A restorer of an older version reports only the position, and no schedules.
+  // Earlier versions of the restorer service report the position up to which changes are uploaded, but no schedules.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], nowMs);
@@ -68,7 +68,10 @@ export function buildReport(parts: ReportParts): ClusterReport {
   };
 }
 
-/** Returns the deletion alarms that are still open. An alarm clears when the deleted keys exist again, or when its pin has expired. */
+/**
+ * Returns the deletion alarms that are still open. An alarm clears when the deleted keys exist again, or when the pin that protects the
+ * state before the deletion has expired.
+ */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
     ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
@@ -161,7 +164,8 @@ export function lastProof(
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;
-  // The newest chain often cannot be compared with etcd yet, so the last verified revision of an earlier chain is used.
+  // The newest backups often cannot be compared with etcd yet. In that case, report the newest verified revision of an earlier backup
+  // chain.
   const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
   const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {
@@ -173,7 +177,10 @@ export function lastProof(
   };
 }
 
-/** Returns the test restore to show: the daemon's last one, unless another host has recorded a newer or more conclusive one. */
+/**
+ * Returns the test restore to show. That is the daemon's most recent one, unless another host has recorded a newer or more conclusive
+ * result.
+ */
 export function newestProof({ proven: own, repository }: ClusterReport): ClusterReport['proven'] {
   const recorded = repository?.proven;
   if (own === undefined || recorded === undefined) return own ?? recorded;

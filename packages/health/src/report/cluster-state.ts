@@ -16,9 +16,11 @@ export interface StateOfCluster {
 }
 
 /**
- * Reduces a cluster's health problems to one state: the first of `CLUSTER_STATES` that a problem maps to, or else `fine`. Only the problems
- * that the running services report are used. Problems from reading the repository are ignored, because the repository shows even an
- * intended mass deletion as a problem for days. Programs that wait for the state `fine` would be blocked that long.
+ * Reduces a cluster's health problems to one state. The result is the earliest entry of `CLUSTER_STATES` that any problem maps to, or
+ * `fine` if there is none.
+ *
+ * It uses only the problems that the running services report, and ignores those found in the repository. The repository shows even an
+ * intended mass deletion as a problem for days, which would block programs that wait for the state `fine`.
  */
 export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;
@@ -28,7 +30,7 @@ export function clusterState(all: readonly HealthProblem[], report: ClusterRepor
     const cause = problems.find(({ id }) => kindOf(id).state === state);
     if (cause === undefined) continue;
     const { id } = cause;
-    // Older watchers do not report when the quorum was lost, so the time of their last poll is used.
+    // Earlier versions of the watcher do not report when the quorum was lost. Use the time of their most recent poll instead.
     const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
     const failure = report.failures.find(({ of, code }) =>
       id === 'repository-gone' ? code === 'REPOSITORY_GONE' : of === failedTask(cause),

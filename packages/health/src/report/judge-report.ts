@@ -6,9 +6,9 @@ import type { HealthProblem } from '../problems/problem.ts';
 const BACKUP_KINDS = ['full', 'delta'];
 
 /**
- * Returns the problems of the capture and the tasks of a cluster, from what its services report. The capture is the watch that records
- * etcd's changes, and `durable` the position up to which they are in the store. `last` has the last finished task of each kind, and a tick
- * is a task's scheduled time.
+ * Returns the problems of a cluster's capture and tasks, based on what the services report. The capture is the watch that records etcd's
+ * changes. In the report, `durable` is the position up to which those changes are uploaded, and `last` has the most recently finished task
+ * of each kind. A `tick` is a task's scheduled time.
  */
 export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [
@@ -27,7 +27,8 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
 export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): EtcdFacts | undefined {
   const { etcd, watching, failure } = capture ?? {};
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
-  // Unhealthy members are polled at least every 20 s, so their status is newer than the capture's failure, or soon will be.
+  // An unhealthy cluster is polled at least every 20 s. So a status that shows unhealthy members is newer than the capture's failure, or is
+  // about to be refreshed.
   const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
   const isLost =
     watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
@@ -35,9 +36,9 @@ export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): E
 }
 
 /**
- * Returns the newest restorable state. The last scan of the store may be minutes old, so the upload position that the services recorded is
- * preferred. The scan is used if NATS has lost that position, or if a full snapshot or delta that is needed to restore that position is
- * missing from the store.
+ * Returns the newest restorable state. It normally uses the upload position that the services recorded in NATS, because the latest scan of
+ * the store may be minutes old. It uses the scan in two cases: NATS has lost the position, or the store is missing a full snapshot or delta
+ * that a restore to that position needs.
  */
 export function restorableState(report: ClusterReport): ClusterReport['durable'] {
   const { durable } = report;
@@ -72,8 +73,8 @@ export function restorableMs(report: ClusterReport): number | undefined {
 function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
-    // If the last full snapshot failed, only the scheduled time (`tick`) of the last successful one is known. That snapshot has all earlier
-    // changes.
+    // If the latest full snapshot failed, the report has only the scheduled time (`tick`) of the latest successful snapshot. That snapshot
+    // contains all changes before its scheduled time.
     const storedAt = ok ? at : tick;
     return storedAt === undefined ? undefined : Date.parse(storedAt);
   }
@@ -116,8 +117,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
     const [copy] = report.destinations ?? [];
     return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
   }
-  // If both deltas and full snapshots fail, report the delta failure. It is more serious, because changes are still uploaded as long as
-  // deltas work.
+  // If both deltas and full snapshots fail, report the delta failure. It is the more serious one, because it stops the upload of changes.
   const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
   // Use the services' own record of the upload position to decide whether changes reach the store.
   const storedMs = storedUntilMs(report, report.durable);

@@ -38,7 +38,8 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { at, blocked } = report.last['gc'] ?? {};
   if (blocked !== undefined) {
     const limitMs = blocked.fulls >= BLOCKED.fulls ? BLOCKED.withFullsMs : BLOCKED.ms;
-    // Measure the blocked time only up to the last garbage collection, because the blocking job may have finished since.
+    // A job that reads old backups blocks their deletion. Count the blocked time up to the latest garbage collection, not up to now,
+    // because the job may have finished since.
     if (msOf(at) - msOf(blocked.since) > limitMs) {
       return [{ id: 'retention-stands', since: blocked.since, facts: { reader: blocked.by } }];
     }
@@ -67,8 +68,9 @@ function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: numb
 }
 
 /**
- * Returns the latest time by which the first full snapshot after `time` was uploaded, or Infinity if there is none. The report has only the
- * newest full snapshot, so earlier ones are estimated from the schedule: each snapshot finishes before the next one is due.
+ * Estimates when the first full snapshot after `time` was uploaded, at the latest. Returns Infinity if there is no such snapshot. The
+ * report has only the newest full snapshot, so the times of earlier snapshots come from the schedule: each one finishes before the next is
+ * due.
  */
 function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: string | undefined): number {
   const full = last['full'];

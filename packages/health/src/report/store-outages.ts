@@ -24,8 +24,9 @@ export function serverOf({ store }: Pick<ClusterReport, 'store'>): string {
 }
 
 /**
- * If one cluster's backup found a storage server down, sets `storeOutage` in the reports of all clusters on that server. Their tasks may
- * still be queued, and so have no error to explain their delay. A later successful backup to that server ends the outage.
+ * If one cluster's backup found a storage server down, sets `storeOutage` in the reports of all clusters that use that server. The other
+ * clusters' tasks may still be queued, and would otherwise be late without any error to explain why. The outage ends when a later backup to
+ * that server succeeds.
  */
 export function withStoreOutages(reports: readonly ClusterReport[]): ClusterReport[] {
   const outages = new Map([...Map.groupBy(reports, serverOf)].map(([server, all]) => [server, findOutage(all)]));

@@ -11,7 +11,7 @@ export function integerSetting(options: { min: number; max: number; default: num
   return wholeNumber(options).default(options.default);
 }
 
-/** A limit on concurrent tasks. If it is not set, the limit depends on the sizes of the tasks. */
+/** A setting that limits the number of concurrent tasks. If it is unset, the limit depends on the sizes of the tasks. */
 export function concurrencySetting(max: number, { min = 1 } = {}) {
   return wholeNumber({ min, max }).optional();
 }
