@@ -14,7 +14,7 @@ export interface BufferCollectorOptions {
   bufferBytes?: () => number;
   /** How much the buffers may grow since the last garbage collection before the next one is triggered. */
   growthBytesMax?: number;
-  /** How often memory is checked while idle. The next option applies while buffers are in heavy use. Each check reads a file in /proc. */
+  /** How often memory is checked while idle. `busyPollMs` applies while buffers are in heavy use. Each check reads a file in /proc. */
   pollMs?: number;
   busyPollMs?: number;
   /** CPU time of this process. */

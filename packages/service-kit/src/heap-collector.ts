@@ -14,9 +14,7 @@ export interface HeapCollectorOptions {
   memory?: () => Pick<NodeJS.MemoryUsage, 'rss' | 'heapTotal' | 'heapUsed'>;
   /** How much the heap may grow since the last garbage collection before the next one is triggered. */
   growthBytesMax?: number;
-  /**
-   * How much the resident memory may grow since the last compaction before the next one is triggered, at most once per `compactPauseMs`.
-   */
+  /** The heap is compacted when resident memory has grown by this much since the previous compaction, at most once per `compactPauseMs`. */
   residentGrowthBytesMax?: number;
   /** How much unused heap triggers a compaction, at most once per `compactPauseMs`. */
   emptyBytesMax?: number;
@@ -33,8 +31,8 @@ export interface HeapCollectorOptions {
  */
 const TIME_SHARE = 50;
 /**
- * The longest pause between compactions, as a multiple of `compactPauseMs`. After this pause, the heap is compacted even if it has not
- * grown, provided that a garbage collection has run since the last compaction. This returns the freed pages to the system.
+ * The longest pause between two heap compactions, as a multiple of `compactPauseMs`. After this pause, the heap is compacted even if it has
+ * not grown, which returns freed pages to the system. This applies only if a garbage collection has run during the pause.
  */
 const PAUSES_MAX = 2;
 /** Unused heap up to `heapUsed / EMPTY_SHARE` is tolerated, so that a large heap is not compacted for a small gain. */

@@ -47,13 +47,13 @@ export interface SpecArrival {
   host: string;
   source?: ClusterRecord['specSource'] | undefined;
   /**
-   * The cluster record in a copy destination. If the primary store has lost its own record, this copy still has the destination's earlier
-   * retention policy.
+   * The cluster record (`cluster.json`) in a copy destination. If the primary store has lost its cluster record, this copy still shows
+   * which retention policy the destination had.
    */
   copied?: ClusterRecord | undefined;
 }
 
-/** The retention policies of one store at the time when new settings arrive. */
+/** The retention policies of one store, as they are when the cluster's settings are about to be replaced. */
 interface Change {
   arriving: Retention;
   /** The policy in the settings that are being replaced. */
@@ -87,8 +87,8 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
-  // Keep the hold if the edit keeps more backups in any respect. Such an edit may be an incomplete attempt to undo the shorter policy, so
-  // it does not confirm that policy.
+  // Keep the retention change pending if the new edit keeps more backups in any respect. The user may be trying to revert the shorter
+  // policy, without having reverted all of it. So the edit does not count as a confirmation of that policy.
   keepsSomethingMore: {
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
@@ -99,7 +99,10 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
   },
 };
 
-/** Returns whether new settings come from the same NATS as the recorded settings, and not from an older state of that NATS. */
+/**
+ * Returns whether the new settings and the recorded settings come from the same NATS installation. It is false if that NATS has been
+ * reverted to an earlier state.
+ */
 export function continuesRecord({ specSource }: ClusterRecord, source: SpecArrival['source']): boolean {
   return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
 }
@@ -181,11 +184,11 @@ export function retentionInForce(
 }
 
 /**
- * Confirms the given pending retention changes (holds), by ending the holds and their warnings in one write. A hold that was recorded after
- * the caller read the list is kept.
+ * Confirms the given pending retention changes (holds). It ends the holds and their warnings in one write. A hold that was recorded after
+ * the caller read the list stays pending.
  *
- * With `allWarningsAtMs`, the function also ends all other warnings that are active at that time and concern a shorter retention or a
- * removed destination. It returns whether there were any such warnings. Holds that are not in the list remain, with their own warnings.
+ * With `allWarningsAtMs`, the function also ends other warnings about a shorter retention policy or a removed destination, if they are
+ * active at that time. It returns whether it found any. Holds that are not in the list stay pending, and keep their own warnings.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
  */
 export async function endHeldRetentions(
@@ -228,8 +231,8 @@ export function storesOf({ store, retention, destinations = [] }: ClusterSpec): 
 }
 
 /**
- * Marks a pending retention change (a hold) as ended. The hold stays in the record. If it were removed, the older record in a copy
- * destination would start the hold again.
+ * Marks a pending retention change (a hold) as ended, but leaves it in the cluster record. A copy destination may have an outdated copy of
+ * that record, from which a removed hold would be started again.
  */
 function ended(held: HeldRetention): HeldRetention {
   return { ...held, until: held.at };
@@ -249,10 +252,12 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
 }
 
 /**
- * Returns whether a pending retention change needs no warning, because with the snapshot schedule the new rules keep backups at least as
- * long as the old rules. The result is false in two cases in which the recorded schedule is not reliable. If an earlier change is still
- * pending, its snapshots may have had a different schedule. And a single backup records the default schedule, no matter how seldom that
- * backup really runs.
+ * Returns whether a pending retention change needs no warning. That is the case if, given the snapshot schedule, the new rules keep backups
+ * at least as long as the old rules.
+ *
+ * The result is false whenever the recorded schedule is unreliable, which happens in two cases. If an earlier retention change is still
+ * pending, the snapshots that it protects may have been taken on a different schedule. And a one-off backup records the default schedule,
+ * however seldom the user really runs it.
  */
 function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const before = parseRecordedSpec(record.spec);

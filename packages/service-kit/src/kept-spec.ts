@@ -22,25 +22,26 @@ import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 /**
- * For each cluster, the fingerprint of the spec that this process last compared with the repository. The fingerprint in the previous task's
- * result is not enough. A task of another kind may have recorded different settings since then, which the user has reverted again.
+ * For each cluster, the fingerprint of the configuration that this process most recently compared with the repository. The fingerprint in
+ * the previous task's result is not enough. Since that task, the user may have changed the settings and changed them back, and a task of
+ * another kind may have recorded the temporary settings.
  */
 const compared = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
-  /** The NATS from which the spec comes. Without it, a shorter retention policy never counts as an intentional edit. */
+  /** The NATS from which the cluster's configuration comes. If it is absent, a shorter retention policy is never treated as intentional. */
   bus?: Bus;
   /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
   /**
-   * True after a full snapshot of a cluster without a quorum. The spec may have been written for that snapshot alone, with only the live
-   * endpoints, so it must not replace a stored spec.
+   * True after a full snapshot of a cluster without a quorum. The configuration may have been made for just that snapshot, and may list
+   * only the running members. So it must not replace the configuration in the repository.
    */
   isStale?: boolean;
   /**
-   * Whether the task runs without holding the lease on the repository. Such a task leaves the cluster record to the daemon that holds the
-   * lease.
+   * Whether the task runs without holding the lease on the repository. In that case the task does not update `cluster.json`, because that
+   * is the job of the daemon that holds the lease.
    */
   isUnclaimed?: boolean;
   clock: Clock;
@@ -78,15 +79,16 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     // No record exists yet. The first full snapshot or delta creates it.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     logger.warn({ cluster: spec.name, error }, 'Could not store the configuration of the cluster beside its backups');
-    // After a permanent error, report the spec as stored, so that the write is not retried with every delta. For example, a write-once
-    // (WORM) store always keeps its first record.
+    // After a permanent error, report the configuration as stored, so that the write is not retried with every delta. For example, a
+    // write-once (WORM) store never lets `cluster.json` be overwritten.
     return isEtcdOpsError(error) && !error.retriable ? kept : {};
   }
 }
 
 /**
- * Returns whether the retention policy in NATS is known to differ from the one in `spec`. A task may have started before an edit. Recording
- * the task's spec would undo that edit, along with its pending or confirmed retention change.
+ * Returns whether the retention policy in NATS is known to differ from the one in `spec`. That happens if the user edited the policy after
+ * a task started. The task must not record its outdated `spec` then, because that would revert the edit and its pending or confirmed
+ * retention change.
  */
 export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise<boolean> {
   const current = await clusterSpecs(bus)

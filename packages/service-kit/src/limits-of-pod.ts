@@ -6,7 +6,7 @@ const LOG_BYTES = 50 * 2 ** 20;
 
 type Settings = Pick<BaseSettings, 'spoolDir' | 'spoolSizeLimit' | 'ephemeralStorageLimit'>;
 
-/** Returns the limits that the pod's manifest passes to a service, each with the Helm chart value that sets it. */
+/** Returns the resource limits that the pod's manifest passes to a service. Each limit comes with the name of its Helm chart value. */
 export function limitsOfPod(
   service: string,
   { spoolDir: folder, spoolSizeLimit, ephemeralStorageLimit }: Settings,
@@ -17,7 +17,7 @@ export function limitsOfPod(
   const volumes: PodLimit[] = [];
   if (spoolSizeLimit) volumes.push({ bytes: spoolSizeLimit, advice: raise(valueOf('spoolSize')) });
   if (ephemeralStorageLimit) {
-    // The limit may not come from the chart: for a container without a limit, the downward API reports what the node can allocate.
+    // The limit might not come from the Helm chart. If a container has no limit, the downward API reports the node's allocatable amount.
     const { en, zh } = raise(`${limits}.ephemeral-storage`);
     volumes.push({
       bytes: Math.max(ephemeralStorageLimit - LOG_BYTES, ephemeralStorageLimit / 2),

@@ -146,7 +146,7 @@ class CompatPage {
         ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, said]) =>
           this.#sample(cluster, { kind: said, succeeded: 'true' }, sum('gc_removed_total', { kind })),
         ),
-        // Count all refused deletions as full snapshots, because the kind of the refused objects is not recorded.
+        // Report every deletion that the store refused as a deletion of a full snapshot, because the kind of object is not recorded.
         this.#sample(cluster, { kind: KINDS.full, succeeded: 'false' }, sum('gc_refused_total', {})),
         ...[KINDS.delta, CHUNK].map((kind) => this.#sample(cluster, { kind, succeeded: 'false' }, 0)),
       ];
@@ -173,7 +173,7 @@ class CompatPage {
     this.#write(restoration, 'histogram', 'Duration of restores.', restores);
   }
 
-  /** Returns the samples of one of our metrics that match `labels`, with the labels `as` instead. */
+  /** Returns the samples of one of our metrics that match `labels`. In the result, their labels are replaced by those in `as`. */
   #relabel(ourMetric: string, labels: LabelMap, as: LabelMap): Sample[] {
     return this.#find(ourMetric, labels).map(({ suffix, value, labels: { cluster, le } }) => {
       const sample = this.#sample(cluster, as, value);

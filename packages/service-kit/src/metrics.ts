@@ -8,9 +8,9 @@ import { etcdOpsVersion } from './version.ts';
 export const METRICS_PREFIX = 'etcdops_';
 
 /**
- * The possible values of a label. `cluster` means the clusters of the fleet, and `destination` and `endpoint` mean those in a cluster's
- * spec. These three sets of values change over time. A metric with a `destination` or `endpoint` label is `reset` and set again at each
- * scrape.
+ * The possible values of a label: a fixed list, or the name of a set that changes over time. `cluster` is the set of the fleet's clusters.
+ * `destination` and `endpoint` are the copy destinations and etcd endpoints in a cluster's configuration. A metric with a `destination` or
+ * `endpoint` label is `reset` and set again at each scrape.
  */
 export type LabelValues = readonly string[] | 'cluster' | 'destination' | 'endpoint';
 export type Labels = Readonly<Record<string, LabelValues>>;
@@ -137,7 +137,9 @@ export class Metrics {
     });
   }
 
-  /** Creates every series of a cluster. For a cluster that was not added, each series is created when it gets its first value. */
+  /**
+   * Creates all series of a cluster in advance. Without this call, each of the cluster's series is created when it gets its first value.
+   */
   addCluster(cluster: string): void {
     this.#clusters.add(cluster);
     this.#removed.delete(cluster);

@@ -16,7 +16,7 @@ export interface PaceOptions {
 
 /**
  * A rate limiter for work that can wait. It admits one caller per interval, in order of arrival. The interval is longer while the process
- * is short of CPU, and intervals that passed while the process was stalled are not made up for.
+ * is short of CPU. After the process has stalled, the limiter does not admit extra callers to catch up.
  */
 export class Pace {
   readonly #options: Required<PaceOptions>;

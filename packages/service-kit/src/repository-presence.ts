@@ -59,8 +59,9 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
 }
 
 /**
- * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot or a timeline record. If
- * only full snapshots counted, deleting them would block the upload of a new one.
+ * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot, or a timeline record (the
+ * metadata of a backup history). If only full snapshots were accepted, deleting them all would make the disk look unmounted, and no new
+ * snapshot could be uploaded.
  */
 async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;

@@ -123,8 +123,8 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using buses = await connectBuses(common, { name, logger, redaction, signal });
   const { bus, ops } = buses;
   const { stateDir, spoolDir, secretsDir, secretsRefreshMs } = common;
-  // The machine name enables the checks of which instance has the files for a cluster. Pods that read Kubernetes Secrets all have the same
-  // files, so they get no machine name.
+  // With a machine name, the instances of a service check which of them has the credential files for each cluster. Pods that read
+  // Kubernetes Secrets all have the same files, so they get no machine name.
   const machine = secretsDir === undefined ? hostname() : undefined;
   const places = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(

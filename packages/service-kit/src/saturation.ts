@@ -6,7 +6,7 @@ const UTILIZATION_MAX = 0.9;
 let windowStart = performance.eventLoopUtilization();
 let wasSaturated = false;
 
-/** Returns whether the event loop was over 90 % busy in the last measured window. Time in which it waits for the CPU counts as busy. */
+/** Returns whether the event loop was over 90 % busy in the most recent measurement. Time spent waiting for the CPU counts as busy. */
 export function isSaturated(): boolean {
   const { active, idle, utilization } = performance.eventLoopUtilization(windowStart);
   if (active + idle >= WINDOW_MS) {

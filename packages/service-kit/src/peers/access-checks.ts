@@ -31,9 +31,9 @@ const PERIOD_MS = { inDoubt: 15_000, usual: 120_000, perCluster: 1_000 };
 const RUNNING_MAX = 8;
 
 /**
- * Finds the clusters that this process cannot serve with the files on its machine. Only these checks set and clear that status, and a
- * failed task does not. Otherwise a task could set the status for a cause that the checks cannot detect. The next check would clear the
- * status, and the cluster would move back and forth between instances.
+ * Finds the clusters that this process cannot serve with the certificates, passwords and keys on its machine. Only these periodic checks
+ * mark a cluster as unservable, and clear the mark. A failed task does not set the mark, because the task may have failed for a cause that
+ * the checks cannot detect. The next check would then clear the mark, and the cluster would move back and forth between instances.
  */
 export class AccessChecks {
   readonly #options: AccessChecksOptions;
@@ -50,8 +50,8 @@ export class AccessChecks {
   }
 
   /**
-   * The clusters that have passed a check since another instance became unable to serve them. An earlier check does not count, because the
-   * same problem may have reached this machine after that check.
+   * The clusters that another instance cannot serve, and that have since passed an access check on this machine. A check from before the
+   * other instance's failure is ignored, because this machine may have developed the same problem in the meantime.
    */
   get able(): string[] {
     return [...this.#checked]

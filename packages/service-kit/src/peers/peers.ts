@@ -71,24 +71,25 @@ export class Peers {
   }
 
   /**
-   * Returns whether this instance should decline new work for a cluster. It should if it cannot serve the cluster and a peer might be able
-   * to.
+   * Returns whether this instance should decline new work for a cluster. It declines if it cannot serve the cluster, and another instance
+   * of the service might be able to serve it.
    */
   avoids(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some((other) => !isUnable(other, cluster));
   }
 
   /**
-   * Returns whether this instance should stop work that is already running for a cluster. It stops only if a peer has passed its access
-   * check. Every instance may have lost the certificate, and then this instance's open connection is the only one that still works.
+   * Returns whether this instance should stop work that is already running for a cluster. It stops only if another instance has passed the
+   * access check for that cluster. If all instances have lost the certificate, this instance's open connection is the only one that still
+   * works.
    */
   givesUp(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some(({ able }) => able.includes(cluster));
   }
 
   /**
-   * Whether this instance should leave work that belongs to no single cluster to a peer. The peer must be able to serve every cluster.
-   * Otherwise all instances might give up the work.
+   * Whether this instance should leave fleet-wide work to another instance. It does so only if that instance can serve every cluster.
+   * Without this condition, all instances might give up the work.
    */
   get standsBack(): boolean {
     return this.#others.some(
@@ -109,7 +110,7 @@ export class Peers {
     this.#queues.push(taskDurable(kind, pool));
   }
 
-  /** Whether a peer has a better chance with the task than this instance. */
+  /** Whether another instance of the service is more likely than this one to complete the task. */
   isForOthers(task: Task): boolean {
     if (this.isAlone) return false;
     const untried = this.#untried(task);

@@ -14,15 +14,17 @@ export interface LocalNeeds {
   stores?: 'first' | 'all';
   encrypts?: true;
   /**
-   * An additional check. It throws if something that the service needs is missing on this machine, and returns false if it is missing on
-   * purpose.
+   * An additional check of a file or other resource that the service needs on this machine. It returns false if the resource is missing on
+   * purpose, and throws if it is missing by mistake.
    */
   check?: (spec: ClusterSpec) => Promise<unknown>;
 }
 
 const CHECK_TIMEOUT_MS = 20_000;
 
-/** Creates a service. If other machines may run the same service, its context gets `peers`. */
+/**
+ * Creates a service. If other machines may run the same service, the service's context gets `peers`, which shares out work between them.
+ */
 export function withPeers(
   context: ServiceContext,
   needs: LocalNeeds,

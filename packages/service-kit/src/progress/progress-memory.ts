@@ -40,7 +40,7 @@ export class ProgressMemory implements Disposable {
 
   #note(text: string): void {
     const progress = progressSchema.safeParse(tryParseJson(text)).data;
-    // A message of a later version is ignored, and its task is shown without progress.
+    // Ignore a message in the format of a newer etcd-ops version. The task is then shown without progress.
     if (progress === undefined) return;
     this.#last.delete(progress.taskId);
     this.#last.set(progress.taskId, { progress, atMs: monotonicMs() });

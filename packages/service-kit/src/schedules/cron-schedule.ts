@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000;
 /** Every time zone's offset is a multiple of 15 minutes, so the local time never jumps within such a quarter of an hour. */
 const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 const DAY_MS = 86_400_000;
-/** How far to search for the next tick. 29 February falls on a given day of the week only every 28 years. */
+/** How far ahead to search for the next scheduled time. 29 February falls on a given day of the week only every 28 years. */
 const SEARCH_HORIZON_MS = 29 * 366 * DAY_MS;
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];

@@ -24,8 +24,9 @@ export function periodSchedule(period: number | (() => number)): Schedule {
 }
 
 /**
- * Returns the smallest divisor of `periodMs` that is at least `msMin`: 15 s for a period of 60 s and a minimum of 14 s. Each tick of the
- * period is then also a tick of the result. A period below `msMin` is returned unchanged.
+ * Returns the smallest divisor of `periodMs` that is at least `msMin`. For example, it returns 15 s for a period of 60 s and a minimum of
+ * 14 s. A schedule with the returned interval then includes every scheduled time of the original period. A period below `msMin` is returned
+ * unchanged.
  */
 export function partOfPeriod(periodMs: number, msMin: number): number {
   let parts = Math.max(1, Math.floor(periodMs / msMin));
@@ -33,7 +34,7 @@ export function partOfPeriod(periodMs: number, msMin: number): number {
   return periodMs / parts;
 }
 
-/** Returns the latest tick in (after, at]. If several ticks were missed, only the latest matters. */
+/** Returns the latest scheduled time (tick) in (after, at]. If several scheduled times were missed, only the latest matters. */
 export function dueTick(schedule: Schedule, afterMs: number, atMs: number): number | undefined {
   const tick = schedule.last(atMs);
   return tick !== undefined && tick > afterMs ? tick : undefined;

@@ -31,9 +31,9 @@ export interface SecretFilesOptions {
 interface ResolveOptions {
   /** Whether to read the Secret now instead of using the cached files. */
   isFresh?: boolean;
-  /** Keeps the files although no spec refers to the Secret. */
+  /** Keeps the Secret's local files even if no cluster configuration refers to the Secret. */
   isTransient?: boolean;
-  /** Keeps the files for this long, although no spec refers to the Secret. */
+  /** Keeps the Secret's local files for this long, even if no cluster configuration refers to the Secret. */
   keepMs?: number;
   /** The provider of the store, if the Secret holds a store's credentials. */
   provider?: string;
@@ -43,7 +43,7 @@ interface CachedSecret {
   reference: SecretReference;
   /** The resourceVersion and the folder of the files, once they are written. */
   written?: { version: string; folder: string } | undefined;
-  /** Whether the Secret is kept for as long as it exists, although no spec refers to it. */
+  /** Whether the local files are kept for as long as the Secret exists, even if no cluster configuration refers to the Secret. */
   isTransient: boolean;
   /** Until when the files are kept, by the monotonic clock. */
   keptUntilMs?: number;
@@ -116,7 +116,7 @@ export class SecretFiles implements AsyncDisposable {
     return join(await this.#rootFolder(), relativePath, reference.key ?? '');
   }
 
-  /** Keeps the files current, and removes those that no cluster refers to, until the signal is aborted. */
+  /** Keeps the local files of the Secrets up to date until the signal is aborted. It removes the files that no cluster refers to. */
   async run(clusters: () => readonly ClusterSpec[], signal: AbortSignal): Promise<void> {
     const { clock = systemClock, refreshMs = REFRESH_MS, logger } = this.#options;
     const refreshAll = async (): Promise<void> => {

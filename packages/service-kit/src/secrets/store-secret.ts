@@ -4,9 +4,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 export type SecretValues = ReadonlyMap<string, Buffer>;
 
 interface StoreKeys {
-  /**
-   * The files of the credentials directory. Each file name maps to the alternative keys under which a Secret may contain that file's value.
-   */
+  /** The files of the credentials directory. Each file name maps to the keys of a Secret from which the file's content may be taken. */
   files: Readonly<Record<string, readonly string[]>>;
   /** At least one of these files is required, because without credentials a store adapter may fall back to the pod's own identity. */
   signsWith: readonly string[];
@@ -16,8 +14,8 @@ const GOOGLE_KEY = 'serviceaccount.json';
 const GOOGLE_FIELDS = ['type', 'project_id', 'private_key_id', 'private_key', 'client_email', 'universe_domain'];
 
 /**
- * The keys that each provider may take from a Secret. These are allow-lists, because a credentials directory can also refer to files in the
- * pod (`tokenPath`), and Google's configuration for an external account can even run a command.
+ * The keys that each storage provider may take from a Secret. Other keys are not allowed, because they could be abused: `tokenPath` refers
+ * to a file in the pod, and Google's configuration for an external account can even run a command.
  */
 const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   S3: {
