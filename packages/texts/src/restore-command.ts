@@ -27,7 +27,7 @@ export function restoreCommandWords(placeFlags: readonly string[], request: Rest
 export function restoreFlagWords(request: RestoreCommandRequest): string[] {
   const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
-  // Drop the fields that only choose a restorer and what it writes. The command has no flags for them.
+  // Drop the fields that only choose a restorer service and its output. `etcd-ops restore` has no flags for these fields.
   const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
   return [

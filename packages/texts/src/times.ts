@@ -11,7 +11,7 @@ export function formatTime(iso: string): string {
 }
 
 /**
- * Formats a time at which a revision had certainly been reached, as a value for `--time`. It rounds up to the next whole second, because
+ * Formats a time by which etcd had certainly reached some revision, as a value for `--time`. It rounds up to the next whole second, because
  * rounding down could select a time before the revision existed.
  */
 export function formatReached(timeMs: number): string {

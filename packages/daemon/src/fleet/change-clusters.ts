@@ -46,8 +46,8 @@ export interface ClusterChange {
 }
 
 /**
- * Adds clusters to a fleet. NATS cannot write several keys atomically, so all specs are validated, their names checked, and their storage
- * reserved before the first write.
+ * Adds clusters to a fleet. NATS cannot write several keys atomically. So before it writes anything, the function validates all
+ * configurations, checks their names, and reserves their storage.
  */
 export async function addClusters(
   bus: Bus,
@@ -135,8 +135,8 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    // Do not warn that the cluster's file will overwrite the edit if only `takeOver` changes. That field lifts one fence, and is not needed
-    // after the failover.
+    // An edit normally warns that the fleet file will overwrite it. Skip that warning if the edit changes just `takeOver`. That field lets
+    // a fenced daemon take over once, and is not needed after the failover.
     ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
@@ -210,7 +210,7 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   ];
 }
 
-/** Warns about fields that a later version has added. This version preserves them, but neither shows nor uses them. */
+/** Warns about fields that a newer etcd-ops version has added. This version preserves them, but neither shows nor uses them. */
 function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
   if (unknown.length === 0) return [];
   const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');

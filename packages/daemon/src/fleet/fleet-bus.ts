@@ -17,8 +17,8 @@ export interface FleetBusOptions extends NatsOptions {
  */
 export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
   const access = natsAccess(options) ?? (await localDaemon(await daemonDirectory(options)));
-  // A role may subscribe only to its own inbox, so the inbox prefix must match the NATS user. A read-only user cannot use the operator's
-  // prefix.
+  // Each NATS user may subscribe only to its own inbox, so the inbox prefix must match the user. For example, a read-only user cannot use
+  // the prefix of the user `operator`.
   const role = options.natsUser ?? 'operator';
   return await connectBus({ ...access, name: 'etcd-ops cluster', inboxPrefix: inboxPrefix(role) });
 }

@@ -116,7 +116,7 @@ interface FleetProblem {
   remedy: LocalizedText;
 }
 
-/** Sorts the mistakes by line, the order in which users correct them. */
+/** Builds the error for an invalid file. It sorts the mistakes by line, because users correct them in that order. */
 function wrongFile(name: string, problems: readonly FleetProblem[]): UsageError {
   return new UsageError(
     problems

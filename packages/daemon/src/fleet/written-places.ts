@@ -50,8 +50,8 @@ function parseStoreLocation(
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
   }
-  // Earlier versions treated a path such as `~/b` literally. If backups exist in that literal directory, expanding the path would hide
-  // them.
+  // Earlier versions did not expand a path such as `~/b`, and wrote to a directory that is literally named `~`. If backups exist there,
+  // expanding the path would hide them.
   const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
   if (old !== undefined) {
     const { message, remedy } = old;

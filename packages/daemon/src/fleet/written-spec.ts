@@ -34,7 +34,7 @@ export function readWrittenSpec(
   { directory, isNew }: { directory: string; isNew: boolean },
 ): ReadSpec {
   const places = withPlaces(written, directory);
-  // Validate only the name of a new cluster. An existing cluster keeps its name, even if only earlier versions allowed that name.
+  // Validate the name only if the cluster is new. An existing cluster keeps its name, even one that this version would reject.
   const { value, faults: others } = coerceSettings(schema, places.value, isNew ? { name: parseName } : {});
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);

@@ -76,9 +76,9 @@ function noCluster(message: { en: string; zh: string }): UsageError {
 }
 
 /**
- * Reads a secret, or stores a new one. It writes with server-side apply instead of a POST, because RBAC can restrict an apply to specific
- * Secret names, but cannot restrict a POST in this way. Each writer uses its own field manager, so the second of two writers fails with a
- * conflict instead of replacing a secret that is in use.
+ * Reads a secret, or stores a new one. It writes with server-side apply, because RBAC can restrict an apply to specific Secret names, but
+ * cannot restrict a POST. Each process uses its own field manager. If two processes write, the second therefore gets a conflict, and does
+ * not replace a secret that is in use.
  */
 async function readOrStore(
   api: CoreV1Api,

@@ -19,8 +19,8 @@ export interface NatsSecrets {
   /** Returns the secret's folder or Kubernetes Secret, for messages. */
   placeOf(owner: string): string;
   /**
-   * Returns an explanation if an error from `keep` only means that this owner's volume or RBAC rule is missing. Returns undefined for other
-   * errors.
+   * If `keep` failed only because the volume or RBAC rule for this NATS user is missing, returns an explanation. Returns undefined for
+   * other errors.
    */
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }

@@ -8,8 +8,8 @@ const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
 /**
- * How long to wait for the watcher to begin a new timeline and request a snapshot itself, after a snapshot has failed with CLUSTER_FORKED.
- * That error means that etcd's history no longer continues the backups, for example after a restore.
+ * A snapshot fails with CLUSTER_FORKED if etcd's history no longer continues the backups, for example after a restore. The watcher then
+ * starts a new backup history (timeline), and requests a snapshot itself. This is how long to wait for that request.
  */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;

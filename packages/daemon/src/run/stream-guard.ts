@@ -29,15 +29,15 @@ import { noteDrop } from './state-problems.ts';
 /** The event streams of all clusters together may use this much of the reserved disk space. */
 const SHORT_BYTES = 8 * 1024 * 1024;
 /**
- * The additional free space that a paused capture needs before it resumes. The margin prevents frequent restarts, because each new watch
- * makes etcd resend the missed changes.
+ * The additional free disk space that is required before a paused capture resumes. The margin prevents frequent restarts of the watch.
+ * Restarts are costly, because etcd has to resend the missed changes each time.
  */
 const RESUME_BYTES = 16 * 1024 * 1024;
-/** The reserved disk space on a disk that etcd is known not to use. It replaces the default. */
+/** The reserved disk space, if etcd is known not to use this disk. It replaces the default reservation. */
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
 /**
- * The free disk space below which capture also pauses for a short stream. It is more than one WAL file of etcd, because with less space the
- * captured changes would have to be dropped again.
+ * Below this much free disk space, capture pauses even if the event stream is small. The value is more than one WAL file of etcd. With less
+ * space, newly captured changes would have to be dropped to make room for that file.
  */
 const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 /**
@@ -47,7 +47,7 @@ const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/** The maximum time that a backlog gets to be uploaded before it may be dropped. The usual time is two delta periods. */
+/** The maximum time to wait for a backlog to be uploaded, before the backlog may be dropped. The usual wait is two delta periods. */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;
@@ -59,8 +59,8 @@ interface Backlog {
 }
 
 /**
- * Returns whether etcd is about to run out of space for a WAL file, and dropping the backlog would free enough. A small backlog is dropped
- * only when the disk is closer to full, because dropping it gains etcd little time.
+ * Returns whether etcd is about to run out of space for a WAL file, and dropping the backlog would free enough. The smaller the backlog,
+ * the fuller the disk must be, because dropping a small backlog gains etcd little time.
  */
 export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean {
   return (

@@ -23,8 +23,8 @@ import { findDiskLack } from './find-lack.ts';
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 
 /**
- * Renews this host's standby record until the signal is aborted. The record is not deleted at the end, so that a standby that was stopped
- * is also reported as missing.
+ * Renews this host's standby record in the repository until the signal is aborted. The record is deliberately left behind at shutdown, so
+ * that a stopped standby is reported as missing, just like a crashed one.
  */
 export async function announceStandby(
   cluster: ClusterSpec,
@@ -43,7 +43,7 @@ export async function announceStandby(
     ofDisk = await findDiskLack(stateDir);
     const answer = await findMember(cluster, signal).catch(() => undefined);
     isMemberAway = answer === undefined;
-    // A standby can become active while its own member is down, so use the last known member in that case.
+    // A standby can become active while its local etcd member is down. If the member does not respond, use its last known ID.
     const found = answer ?? member;
     if (found === 'alone') return true;
     const store = await writers.openStore();
@@ -83,8 +83,8 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
 }
 
 /**
- * Returns the etcd member to name in this host's standby record. `seen` is the etcd revision in the record from before this daemon started.
- * If no member is returned, the standby record must not be written yet.
+ * Returns the etcd member to name in this host's standby record. If it returns no member, the record must not be written yet. `seen` is the
+ * etcd revision that the record contained before this daemon started.
  */
 async function enrol(
   store: ObjectStore,
@@ -96,8 +96,8 @@ async function enrol(
   const own = records.find(({ host }) => host === hostname());
   if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
   if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
-  // A recreated container has a new host name, so remove the other records for the same member. Standbys that are still running write their
-  // records again.
+  // A recreated container has a new host name, and leaves a standby record under its old name. So remove all other standby records for the
+  // same etcd member. Any standby that is still running will write its record again.
   for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
     await retireStandby(store, cluster.name, host).catch(() => undefined);
   }

@@ -42,7 +42,7 @@ export class Candidate {
     this.backlog = new Backlog(options);
   }
 
-  /** The error that prevents the daemon from confirming, by reading the store, that this host was the last to write. */
+  /** The error that keeps the daemon from checking in the store whether this host was the most recently active one. */
   get doubt(): EtcdOpsError | undefined {
     return this.#lastWriter?.doubt;
   }

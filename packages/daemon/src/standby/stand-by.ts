@@ -32,7 +32,7 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
 type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
-/** The factor by which a daemon polls more often while its uploads are paused, so that it resumes before a standby becomes active. */
+/** A daemon whose uploads are paused polls this many times more often, so that it can resume before a standby takes over. */
 const HOLDING_POLLS = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
@@ -124,7 +124,7 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
   const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
-  // Uploads stay paused during the shutdown of a daemon that was never active, because its last delta must not be uploaded.
+  // If this daemon never became active, keep its uploads paused during shutdown too. It must not upload the usual final delta.
   const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
@@ -175,8 +175,8 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
   const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);
-    // Ignore shutdown errors during a handover. On a full disk, NATS may hang. The services then do not stop in time, and the watcher
-    // cannot end its writer record.
+    // Ignore shutdown errors while handing over to a standby. On a full disk, NATS may hang. The services then do not stop in time, and the
+    // watcher cannot release its lease on the repository.
     if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });

@@ -33,8 +33,8 @@ interface StandbyView {
 }
 
 /**
- * Evaluates a cluster's health checks (invariants) and last backups for the Prometheus metrics of a standby daemon, as `etcd-ops status` does. The store and
- * etcd are read only during a scrape, and the result is cached.
+ * Supplies a standby daemon's Prometheus metrics. It evaluates the cluster's health checks (invariants) and latest backups in the same way
+ * as `etcd-ops status`. The store and etcd are read only during a scrape, and the result is cached.
  */
 export class StandbyHealth {
   readonly #readFacts: () => Promise<HealthFacts>;

@@ -21,8 +21,8 @@ const TIMEOUT_MS = 5_000;
 const TAKEOVER_MS = 150_000;
 
 /**
- * Monitors the cluster from a standby while no daemon is renewing its writer record. No failover happens during an outage of etcd. So
- * without this monitor, nothing would report a loss of quorum in which the active daemon's host has failed too.
+ * Lets a standby monitor the cluster while no daemon is active. This matters if etcd loses its quorum and the active daemon's host fails at
+ * the same time. No standby takes over during an outage of etcd, so nothing else would report the outage.
  */
 export class StandbyObserver {
   readonly #spec: ClusterSpec;
@@ -57,8 +57,8 @@ export class StandbyObserver {
 
   async observe(): Promise<Observation> {
     const problems: HealthProblem[] = [];
-    // While the store is unreachable, keep the last known state of the writers. The alert about the store is left to the daemon that was
-    // active.
+    // While the store is unreachable, keep the last known state of the other daemons. Do not alert about the store, because the daemon that
+    // was active sends that alert.
     await this.#readWriters().catch((error: unknown) => {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
@@ -118,8 +118,8 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
-  // Also try the members that the backups list. The query above falls back to those members only if a majority of them is running, but even
-  // one surviving member shows that etcd is not entirely down.
+  // Also try the members that were saved with the backups. The query above uses those members only if a majority of them is running. But
+  // even one surviving member shows that etcd is not entirely down.
   const endpoints = urlsFromHere(
     access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
     access.endpoints,
@@ -128,7 +128,7 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   return others === undefined || others.facts.failure !== undefined ? cluster : others;
 }
 
-/** Returns whether etcd has no leader. It queries the last endpoint, because the active daemon already polls the first. */
+/** Returns whether etcd has no leader. It queries the last endpoint in the list, because the active daemon already polls the first one. */
 async function lacksLeader(spec: ClusterSpec): Promise<boolean> {
   using member = new EtcdMember(spec.endpoints.at(-1)!, etcdAccess(spec));
   return (await member.status({ timeoutMs: TIMEOUT_MS })).leaderId === 0n;

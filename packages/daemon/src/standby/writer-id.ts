@@ -10,8 +10,8 @@ import { UnflushedMark } from '../run/unflushed-mark.ts';
 import { discardBacklog, type DiscardOptions } from '../backlog/discard-backlog.ts';
 
 /**
- * The file with the writer id of the daemon that last ran on this host. After a crash, that daemon's writer record is still valid, but this
- * host recognises the record by the id, and need not wait for it to expire.
+ * The file with the writer ID of the daemon that most recently ran on this host. After a crash, that daemon's lease on the repository is
+ * still valid. The ID lets this host recognise the lease as its own, so it need not wait for the lease to expire.
  */
 const FILE = 'writer-id';
 const WRITER_ID = /^[0-9a-f]{16}$/;
@@ -21,8 +21,8 @@ interface Host extends DiscardOptions {
 }
 
 /**
- * Returns the writer id that this host used last, or an empty string. A fenced host discards its id and its events, because both may have
- * been cloned from another host.
+ * Returns the writer ID that this host most recently used in the repository, or an empty string. A fenced host discards its ID and its
+ * captured changes, because both may have been cloned from another host.
  */
 export async function recallWriterId(host: Host): Promise<string> {
   const { cluster, stateDir, fenceFiles, logger } = host;

@@ -1,6 +1,6 @@
 import type { LocalizedText, PinRecord } from '@etcd-ops/core';
 
-/** The pin that a deletion alarm has created. `id` and `at` are the id and the time of the deletion. */
+/** The pin with which a deletion alarm protects the earlier state from retention. `id` and `at` are the id and the time of the deletion. */
 export interface AlarmPin {
   id: string;
   at: string;
@@ -10,7 +10,7 @@ export interface AlarmPin {
   subject?: LocalizedText;
 }
 
-/** Returns the pins of deletion alarms that have not expired, and whose deleted keys have not been restored. */
+/** Returns the unexpired pins that deletion alarms have created. A pin is omitted if the deleted keys have been restored. */
 export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
   return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
     deletion !== undefined && Date.parse(until) > nowMs && !pins.some(({ record }) => record.undone === deletion)

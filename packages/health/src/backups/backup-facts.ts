@@ -54,7 +54,7 @@ export interface BackupFacts {
   opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
   /** The last successful test restore. The chain that starts at the full snapshot `full` matched the cluster up to revision `to`. */
   proven?: { full: string; to: number; timeMs: number } | undefined;
-  /** The record of a test restore cannot be read. */
+  /** Whether the repository has a test restore result that cannot be read. */
   hasUnreadableProof?: boolean;
   /**
    * Set if the newest full snapshot is encrypted. `sinceMs` is when the backups began. `decryptedMs` is when a test restore last decrypted
@@ -97,7 +97,7 @@ export interface BackupFactsOptions {
   decryption?: { identities: Identities | undefined };
   /** Set to look up what was deleted for each open deletion alarm. */
   naming?: { identities: () => Promise<Identities | undefined> };
-  /** Set by the services that write to this repository. Their settings override those in `cluster.json`. */
+  /** Set if the caller is a service that writes to this repository. These settings then override those in `cluster.json`. */
   writer?: { recipients: readonly string[] | undefined; identities: Identities | undefined };
   nowMs: number;
   signal?: AbortSignal;
@@ -174,8 +174,9 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
 }
 
 /**
- * Returns whether a gap in an earlier timeline lies within the recorded restorable range. Only such gaps are reported. Versions up to 0.6
- * did not report gaps in earlier timelines, so reporting all of them would cause new alerts after an upgrade.
+ * Returns whether a gap in an earlier backup history (timeline) lies within the range that is recorded as restorable. Gaps outside that
+ * range are not reported. Versions up to 0.6 reported no gaps in earlier timelines, so reporting every gap would cause new alerts after an
+ * upgrade.
  */
 function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(
@@ -191,8 +192,8 @@ async function readRecordedRecipients(record: FoundRecord): Promise<readonly str
 }
 
 /**
- * Sets `later` if the backups end before the revision that the services report as stored. A listing alone cannot show that its newest
- * object was deleted.
+ * Sets `later` if the backups in the store end before the revision that the services report as uploaded. This detects that the newest
+ * backup file was deleted, which a listing of the store alone cannot show.
  * @param stored The last uploaded revision. The services MUST have reported it before the listing began.
  */
 export function withStoredEnd(

@@ -50,8 +50,8 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
-  // Report differing recipients in `cluster.json` only if the problem above does not apply. After the encryption settings change, one full
-  // snapshot fixes both.
+  // If the encryption problem above is reported, do not also report that the recipients in `cluster.json` differ. After a change of the
+  // encryption settings, the next full snapshot fixes both problems.
   else if (backups.differingHost !== undefined) {
     problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
   }
@@ -86,8 +86,8 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
 }
 
 /**
- * Returns the recipients (public keys) that cannot decrypt the whole newest backup chain, because some object in it is not encrypted to
- * them. If the configured recipients are unknown, those of the newest object are assumed.
+ * Returns the recipients (public keys) that cannot decrypt the whole newest backup chain, because some file in the chain is not encrypted
+ * to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
  */
 function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
@@ -194,8 +194,8 @@ function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProbl
 }
 
 /**
- * Returns the problems of test restores. It is not a problem in itself if none has ever run, because the first one may be due only in a
- * day, or test restores may be disabled.
+ * Returns the problems of test restores. If no test restore has ever run, that alone is not a problem. Test restores may be disabled, or
+ * the first one may not be due for another day.
  */
 export function judgeProofs(
   {

@@ -12,8 +12,8 @@ type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
  */
 const RECHECK_POLLS = 180;
 /**
- * The number of distinct reports from the active writer that confirm a divergence. Two reports are not enough, because the second report
- * may describe a time before the first difference was seen.
+ * How many distinct reports from the active daemon are needed to confirm that the histories have diverged. Two are not enough, because even
+ * the second report may have been written before this host noticed the difference.
  */
 const REPORTS_TO_CONFIRM = 3;
 
@@ -60,15 +60,15 @@ export class DivergenceCheck {
   /** Decides whether the active writer backs up the local etcd. The writer's record MUST have been read after the last sample. */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
-    // If the active writer has begun a new timeline, the last backed-up revision belongs to an older history, and says nothing about the
-    // etcd that the writer backs up now.
+    // If the active daemon has started a new backup history (timeline), the last backed-up revision belongs to the previous history. That
+    // revision says nothing about the etcd that the daemon backs up now.
     let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
     // If the local etcd was restored with a revision bump, it has no changes to compare with the backups. The divergence can then be seen
     // from the revisions: the active writer's etcd stays behind the local etcd.
     if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
-    // A clone also has all changes from before it was cloned. So the verdict `same` needs a matching change that was made during this
-    // series of samples.
+    // A clone also has all changes from before it was cloned, so those changes prove nothing. The verdict `same` needs a matching change
+    // that was made while this check was sampling the local etcd.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);
     const hasLasted =
       end?.rows === 'other' && this.#last?.end?.rows === 'other' && this.#last.end.timeline === end.timeline;

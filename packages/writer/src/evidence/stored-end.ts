@@ -18,7 +18,7 @@ export interface StoredEnd {
 
 const TIMEOUT_MS = 5_000;
 
-/** Returns whether the local etcd has a different cluster id than the etcd for which a fence was set. */
+/** Returns whether the cluster id of the local etcd has changed since this host was fenced. */
 export function isEtcdReplaced(
   fence: { clusterId?: string | undefined },
   now: Pick<StoredEnd, 'clusterId'> | undefined,

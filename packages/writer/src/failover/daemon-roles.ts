@@ -14,15 +14,18 @@ export type Role = 'standby' | 'draining' | 'capturing' | 'active';
 
 /** The result of one poll. An absent field is unknown, and causes no transition. */
 export interface Situation {
-  /** Which host wrote to the repository last. It is `unconfirmed` while only the local state directory says that this host did. */
+  /**
+   * Which host most recently wrote to the repository. `unconfirmed` means this host according to its state directory, but the store has not
+   * confirmed that.
+   */
   lastWriter?: 'this' | 'unconfirmed' | 'other';
   /** The number of consecutive polls in which etcd answered and no other daemon was active, so that the active role was vacant. */
   vacantPolls?: number;
   /** True if the private NATS should be checked for a backlog now. */
   hasBacklog?: boolean;
   /**
-   * The host of another daemon to which this daemon must leave the repository. Either that daemon caused this host to be fenced, or it has
-   * been active for longer.
+   * The host of another daemon that has priority over this one. That daemon either caused this host to be fenced, or has been active for
+   * longer.
    */
   rival?: string | undefined;
   /** A standby host that can capture changes while this host cannot, and that should therefore become active. */
@@ -56,8 +59,8 @@ function mayResume({ lastWriter, vacantPolls = 0, successor }: Situation): boole
 }
 
 /**
- * Returns whether a standby may take over. No daemon may have been active in two consecutive polls. The pause between the polls is random,
- * so that daemons that start together do not take over at the same time.
+ * Returns whether a standby may take over. This requires two consecutive polls that both found no active daemon. The pause between the
+ * polls is random, so that daemons that start together do not take over at the same time.
  */
 function mayTakeOver({ vacantPolls = 0, successor }: Situation): boolean {
   return vacantPolls > 1 && successor === undefined;

@@ -37,8 +37,8 @@ export class Handover {
   readonly #options: HandoverHost & { writers: WriterPoll };
   readonly #findLack: FindLack;
   /**
-   * When the current fault of this host began, by the store's clock. The modification time of the newest standby record at that point is
-   * used as the estimate.
+   * When this host became unable to capture changes, by the store's clock. It is estimated as the modification time of the standby record
+   * that was the newest at that time.
    */
   #sinceMs: number | undefined;
 
@@ -48,8 +48,8 @@ export class Handover {
   }
 
   /**
-   * Returns another standby that should become active instead of this standby, while no daemon is active. The fault `reserve` is a reason
-   * to stand back only if this host has already handed over once.
+   * While no daemon is active, returns another standby that is better suited to become active than this one. Low reserved disk space
+   * (`reserve`) makes this host less suited only if it has already handed over once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
     const [able] = await this.#readAble(false);
@@ -57,8 +57,9 @@ export class Handover {
   }
 
   /**
-   * Returns the standby to which the active daemon should hand over. The same fault must have lasted for two polls. If the fault is an
-   * unreachable etcd, etcd may be down for all hosts. The standby must then have reported that it can capture after the fault began.
+   * Returns the standby to which the active daemon should hand over. The active daemon must have had the same fault in two polls. If the
+   * fault is an unreachable etcd, etcd may be down for all hosts. In that case, the standby must have confirmed its ability to capture
+   * changes in a report that is newer than the fault.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
     const [sinceMs, before] = [this.#sinceMs, this.lack];

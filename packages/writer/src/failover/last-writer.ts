@@ -32,18 +32,18 @@ export interface LastWriterOptions {
 type LastWriter = Required<Situation>['lastWriter'];
 
 /**
- * Timeouts for listing the writer records. The first timeout is short, because capture does not start until the first listing has ended. A
- * request may keep hanging after an outage of the store is over, so later timeouts are shorter than the time that standbys wait before a
- * failover.
+ * Timeouts for listing the writer records. `first` is short, because capture cannot start until the initial listing has ended. `later` is
+ * shorter than the time that standbys wait before a failover, because a request may keep hanging after the store has recovered from an
+ * outage.
  */
 const TIMEOUT_MS = { first: 3_000, later: 20_000 };
 /**
- * Extra time for the overall timeout, which also covers opening the store because that step cannot be cancelled. The extra time lets a
- * failing request report its own error before the overall timeout.
+ * Extra time that is added to the overall timeout, so that a failing request can report its own error first. The overall timeout is needed
+ * because opening the store cannot be cancelled.
  */
 const OPENING_MS = 1_000;
 
-/** Finds out whether this host was the last host to write to the repository. The check works while etcd is down. */
+/** Finds out whether this host is the one that most recently wrote to the repository. The check works while etcd is down. */
 export class LastWriterCheck {
   /** Why the last result was `unconfirmed`. */
   doubt: EtcdOpsError | undefined;
@@ -114,8 +114,8 @@ export class LastWriterCheck {
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
     const isRenamed = mine.record.host !== hostname();
     if (!isRenamed && hasEnded(mine)) return 'this';
-    // Test that the store accepts writes, because only then does a missed renewal show that the writer crashed. If the store rejects
-    // writes, the writer may still be running, and this host may be its clone.
+    // A missed renewal of the lease shows that its daemon crashed only if the store accepts writes, so test a write. If the store rejects
+    // writes, that daemon may still be running, and this host may be a clone of its host.
     if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
       await probeWriting(
         await writers.openStore(),

@@ -27,8 +27,8 @@ export class RivalWatch {
   }
 
   /**
-   * Returns the host to which this daemon must leave the repository, if there is one. That host either caused this host to be fenced, or
-   * has held a lease for longer than this daemon, whose writer id is `own`.
+   * Returns the host of another daemon that has priority over this one, if there is any. That daemon either caused this host to be fenced,
+   * or has held a lease for longer. `own` is this daemon's writer ID.
    */
   async find(own: string, signal?: AbortSignal): Promise<string | undefined> {
     const { writers, fenceFiles, pollPeriodMs, clock } = this.#options;

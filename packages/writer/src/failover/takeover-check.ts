@@ -49,7 +49,7 @@ export class TakeoverCheck {
    * uses them.
    */
   #checksEndpoints = false;
-  /** If this host may be a clone of the last writer's host, this standby does not take over before this time. */
+  /** The earliest time at which this standby may take over, if this host may be a clone of the most recently active host. */
   #waitsForOriginalUntilMs: number;
 
   constructor(options: TakeoverOptions) {
@@ -106,9 +106,11 @@ export class TakeoverCheck {
   }
 
   /**
-   * Delays a failover after an outage of the store, until the last writer has had time to renew its lease. During the delay, the method
-   * returns the host of that writer. A lease also expires when the store refuses writes. In that case the writer is still running and has
-   * the backlog, and a failover would only fill the disk of a second host.
+   * Delays a failover after an outage of the store, until the previously active daemon has had time to renew its lease. During the delay,
+   * the method returns that daemon's host.
+   *
+   * The delay is needed because a lease also expires if the store refuses writes. The daemon is then still running and has the backlog, so
+   * a failover would only fill the disk of a second host.
    */
   async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
@@ -120,8 +122,8 @@ export class TakeoverCheck {
   }
 
   /**
-   * Delays the takeover if this host may be a clone of the last writer's host. A clone and its original often boot together, and their data
-   * does not show which of them is the original.
+   * Delays the takeover if this host may be a clone of the most recently active host. A clone and its original often boot together, and
+   * their data does not show which of them is the original.
    */
   async #waitForOriginal(record: WriterRecord): Promise<void> {
     const { fenceFiles, clock } = this.#options;

@@ -28,11 +28,11 @@ const NOTICE_MS = 40_000;
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
- * Polls the writer records of a repository, and shares the result within this process. At Amazon S3, a listing costs as much as twelve
+ * Polls the writer records of a repository, and shares the result within this process. At Amazon S3, one listing costs the same as twelve
  * reads. So while the active writer renews its lease on time, the poll reads only that writer's record instead of listing all records.
  *
- * Leases expire by the store's clock. This host's clock gives the first estimate of that time, and each observed renewal corrects the
- * estimate.
+ * Leases expire by the store's clock. The store's time is initially assumed to equal this host's time, and each observed renewal corrects
+ * that estimate.
  */
 export class WriterPoll {
   readonly openStore: () => Promise<ObjectStore>;
@@ -72,9 +72,11 @@ export class WriterPoll {
   }
 
   /**
-   * Returns whether a recent outage of the store may explain why a writer has not renewed its lease. After an outage, a writer gets enough
-   * time for one renewal. A restarted host allows the same time for the writer record from before its restart. The caller MUST have just
-   * used the store successfully, because the first call is taken as the end of the outage.
+   * Returns whether a recent outage of the store may explain why a daemon has not renewed its lease. After an outage, the daemon is given
+   * enough time for one renewal. A host that has restarted waits equally long for the lease from before its restart.
+   *
+   * The caller MUST have just used the store successfully, because the first call of this method after an outage marks the end of that
+   * outage.
    */
   mayBeSilenced(record: WriterRecord, { mayHaveRestarted }: { mayHaveRestarted: boolean }): boolean {
     if (this.#outage === undefined) return false;

@@ -54,7 +54,10 @@ export async function findUnregistered(
   return { unregistered, warnings };
 }
 
-/** Warns about what the plan does not handle in NATS: a second account, streams with only one replica, and clusters of an earlier NATS. */
+/**
+ * Warns about three things that the plan does not handle: a second NATS account, streams with a single replica, and clusters that were
+ * registered in a previous NATS.
+ */
 export function natsWarnings(
   bus: Bus,
   { observed, replicas, streams }: FleetPlan,
@@ -64,8 +67,8 @@ export function natsWarnings(
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
   const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
-  // The jobs bucket belongs to the OPS account, so its absence here is the only sign that a second account exists. The sign appears only
-  // once, because an `apply` without the OPS user then creates the bucket in this account.
+  // The jobs bucket belongs to the OPS account. If the bucket is missing from this account, NATS must have a second account, and there is
+  // no other way to tell. This works just once, because an `apply` without the OPS user then creates the bucket in this account.
   if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
       en: 'If this fleet has a second NATS account, the streams in that account keep their current sizes and replica counts. Add --nats-ops-nkey to update them too.',

@@ -17,7 +17,7 @@ import { requireNatsRoom } from './refusals.ts';
 import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
-/** The base of the pause after a conflict. The pause is random and grows, so that one of two concurrent runs succeeds. */
+/** The base pause after a conflict with a concurrent run. The actual pause is random and grows, so that one of the two runs succeeds. */
 const CONFLICT_PAUSE_MS = 500;
 
 export interface ClusterChanges {
@@ -98,8 +98,8 @@ export function changesOf(steps: readonly ClusterStep[]): ClusterChanges {
 }
 
 /**
- * Writes or removes one spec. Returns its new revision, 0 after a removal, or undefined if another process changed the spec first. An
- * invalid spec has no revision to compare.
+ * Writes or removes one cluster's configuration in NATS. Returns its new revision, 0 after a removal, or undefined if another process has
+ * changed it in the meantime. That conflict cannot be detected if the stored configuration is invalid, because its revision is not known.
  */
 async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];

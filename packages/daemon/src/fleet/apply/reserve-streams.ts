@@ -85,8 +85,8 @@ export async function reserveStreams(
 }
 
 /**
- * Returns the sort order of a step. Streams shrink first to free storage, and replicas are removed last, when everything else has
- * succeeded.
+ * Returns the sort order of a step. Steps that shrink a stream come first, to free storage. Steps that remove replicas come at the end,
+ * when everything else has succeeded.
  */
 function rankOf(step: StreamStep): number {
   if (growthOf(step) < 0) return 0;
