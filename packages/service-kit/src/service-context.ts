@@ -24,8 +24,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
   /**
-   * Counts this process's successful operations on a store from `openStore`. The parameter is the opened store instead of its spec, because
-   * the store is opened with a different spec, in which references to Secrets are resolved.
+   * Counts this process's successful operations on a store from `openStore`. The parameter is the opened store. The store's configuration
+   * would not identify it, because references to Secrets in the configuration are replaced before the store is opened.
    */
   readonly successesOf: (store: ObjectStore) => number;
   readonly breakers: StoreBreakers;
@@ -57,12 +57,12 @@ export interface ServiceContextOptions {
   metrics: Metrics;
   stateDir: string;
   spoolDir: string;
-  /** Where Secrets of Kubernetes are kept as files. Without this directory, specs that refer to one cannot be used. */
+  /** The directory in which Kubernetes Secrets are kept as files. Without it, a cluster configuration cannot refer to a Secret. */
   secretsDir?: string | undefined;
   secretsRefreshMs?: number;
   machine?: string | undefined;
   clock?: Clock;
-  /** The share of the memory limit that is each service's budget. The default of 1 is for a process with one service. */
+  /** The share of the process's memory limit that each service gets as its budget. The default of 1 is for a process with one service. */
   memoryShare?: number;
   /** Cancels all requests to the stores, so that an unresponsive store cannot delay a shutdown. */
   storeSignal?: AbortSignal;

@@ -18,11 +18,11 @@ export interface BreakerOptions {
 const TICK_MS = 1_000;
 /** The store is probed when requests have had no response for this many ticks. */
 const PROBE_AFTER_TICKS = 2;
-/** A probe without a response opens the breaker after this many ticks, or later for a store that is always slow. */
+/** The circuit breaker opens if a probe has had no response for this many timer ticks. A store that is always slow gets more time. */
 const SILENT_TICKS_MIN = 8;
 const FAILED_PROBES_MIN = 2;
 const PROBE_PAUSE_MS_MAX = 4_000;
-/** Probing stops when no task has needed the store for this long, for example after its last cluster was removed. */
+/** Probing stops when no task has needed the store for this long, for example because no cluster uses the store any more. */
 const UNUSED_MS = 120_000;
 
 /** Returns whether an error means that the whole store is unavailable. A rejection, such as for wrong credentials, is not an outage. */
@@ -110,8 +110,7 @@ export class StoreBreaker {
       if (probes >= FAILED_PROBES_MIN) this.#decide(failure);
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
-    // If the probe was slow, send a second probe to measure the usual latency. The first response may have been late only because the store
-    // was hanging.
+    // If the probe was slow, send a second probe to measure the usual latency. The first probe may have been delayed by an outage.
     if (this.#latencyTicks >= PROBE_AFTER_TICKS) await this.#probe();
   }
 

@@ -22,8 +22,9 @@ export function bucketName(spec: StoreSpec): string {
 }
 
 /**
- * The circuit breakers of one process. Clusters share a breaker if they reach the same bucket with the same settings. Different credentials
- * get a separate breaker, because they may specify their own endpoint, or depend on a token service that is down.
+ * The circuit breakers of one process. Clusters share a breaker if they reach the same bucket with the same settings. Clusters with
+ * different credentials get separate breakers, because credentials may specify their own endpoint, or depend on a token service that is
+ * down.
  */
 export class StoreBreakers implements Disposable {
   readonly #options: BreakersOptions;

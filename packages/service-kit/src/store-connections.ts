@@ -28,8 +28,8 @@ export class StoreConnections {
   }
 
   /**
-   * Opens a store, or returns the one that is already open. The `onRequest` of the first call for a spec stays in use. A call without
-   * `onRequest` gets a separate instance.
+   * Opens a store, or returns it if it is already open. An open store keeps the `onRequest` callback with which it was opened. A call
+   * without `onRequest` gets a separate instance of the store.
    */
   async open(spec: ClusterSpec['store'], onRequest?: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
     const name = JSON.stringify([spec, onRequest !== undefined]);
@@ -44,8 +44,8 @@ export class StoreConnections {
   }
 
   /**
-   * Counts the successful operations on a store by all its users. While the count grows, the store is working, so a slow request is only
-   * waiting behind other requests.
+   * Counts the successful operations on a store by all callers in this process. If the count is growing, the store is working, and a slow
+   * request is merely queued behind other requests.
    */
   successesOf(store: ObjectStore): number {
     return this.#successes.get(store)?.count ?? 0;

@@ -45,7 +45,10 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
   witness: { ...slots(80), intake: { tasks: 64, patienceMs: 1_000 } },
 };
 
-/** The tasks of a kind may use `share` of their service's memory. One task needs `min` MiB plus twice its size, up to `max` MiB. */
+/**
+ * The memory limits for each kind of task. Together, these tasks may use `share` of their service's memory. One task needs `min` MiB plus
+ * twice the size of its data, up to `max` MiB.
+ */
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
@@ -56,7 +59,9 @@ const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number
   merge: { share: 0.15, min: 16, max: 128 },
 };
 
-/** Returns how many tasks of a kind one instance runs. A configured limit counts all tasks, whatever their size. */
+/**
+ * Returns how many tasks of one kind an instance may run at once. If the user has set a limit, it applies regardless of the tasks' sizes.
+ */
 export function capacityOf(kind: TaskKind, configured: number | undefined, memoryBytes: number | undefined): Capacity {
   const usual = DEFAULTS[kind];
   if (configured !== undefined) {

@@ -211,7 +211,8 @@ class TaskTelemetry {
         this.#logger.info({ subject: event.subject }, 'Task returned to the queue');
         return;
       case 'bus-failed':
-        // Stop counting the task as running. Another worker may get the next delivery, even if this worker finished the task.
+        // Stop counting the task as running. If NATS delivers the task again, it may go to another worker, even if this worker has finished
+        // it.
         if (event.subject !== undefined) this.#running.delete(event.subject);
         this.#logger.warn(
           { error: event.error, ...(event.subject === undefined ? {} : { subject: event.subject }) },

@@ -16,8 +16,8 @@ export async function estimateByLastFull(bus: Bus, cluster: string, directory: s
 }
 
 /**
- * Returns the free bytes that remain after the reserved disk space and a pod's limit. If the directory does not exist yet, its nearest
- * parent is measured.
+ * Returns how many bytes a task may use in a directory. This is the free disk space minus the reserved space, within the pod's storage
+ * limit. If the directory does not exist yet, its nearest existing parent is measured.
  */
 async function readUsableBytes(directory: string): Promise<number | undefined> {
   try {

@@ -27,8 +27,8 @@ export class TaskStores {
   }
 
   outageOf(task: Task): Obstacle | undefined {
-    // While uploads are paused, only restores run, because they only read. Even a defragmentation waits, because another daemon may be
-    // active.
+    // While this daemon's uploads are paused, it runs no tasks except restores, which do not write to the store. Even a defragmentation
+    // waits, because another daemon may be active.
     const hold = task.kind === 'restore' ? undefined : this.#context.uploadHold?.();
     if (hold instanceof WriterWait) return { reason: 'store', message: `${hold.message}.` };
     if (hold !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
@@ -61,7 +61,7 @@ export class TaskStores {
     return this.#counted.stores > 1;
   }
 
-  /** Returns the stores that a task needs. The task's slot is counted against the first store in the list. */
+  /** Returns the stores that a task needs. For the concurrency limits, the task is counted against the first store in the list. */
   #storesOf(task: Task): ClusterSpec['store'][] {
     const spec = this.#context.clusters.get(task.cluster);
     if (spec === undefined || task.kind === 'defrag') return [];

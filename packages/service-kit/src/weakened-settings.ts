@@ -4,8 +4,8 @@ import { standingWeakenings, storePlace, type ClusterRecord, type Weakening } fr
 import { isShorter, type Schedules } from './compare-retentions.ts';
 
 /**
- * How long after a key rotation its new recipients are accepted without a warning. After this time, settings with those recipients may come
- * from an outdated file.
+ * How long after a key rotation the new encryption recipients are accepted without a warning. If the recipients change to those keys any
+ * later, the change may come from an outdated file.
  */
 const ROTATION_MS = 86_400_000;
 
@@ -48,8 +48,8 @@ export function findWeakenings(
 }
 
 /**
- * Returns whether `other` has a recipient whose key could not decrypt the backups of `spec`. A recipients file cannot be read here, because
- * it is on the host that writes the backups. So such a file is assumed to contain every recipient.
+ * Returns whether `other` has a recipient whose key could not decrypt the backups of `spec`. If `spec` refers to a recipients file, that
+ * file is assumed to contain every recipient. The file cannot be read here, because it is on the host that writes the backups.
  */
 function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
   if (encryption === undefined) return other.encryption !== undefined;

@@ -1,8 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 
 /**
- * The reason for pausing a daemon's uploads after a power failure, until it is certain that no cloned host is writing to the repository.
- * The store works and the pause ends automatically, so a task that gets this error has not failed.
+ * The error that a task gets while a daemon's uploads are paused after a power failure. The pause lasts until it is certain that no cloned
+ * host is writing to the repository. The store works and the pause ends automatically, so the task has not failed.
  */
 export class WriterWait extends EtcdOpsError {
   constructor() {

@@ -1,8 +1,8 @@
 import { commandPrefix } from './prefix-env.ts';
 
 /**
- * The commands in which the deployment's prefix (such as a `docker compose run` call) replaces `etcd-ops`. The other commands, such as
- * `init` and `ui`, must run directly on a host.
+ * The subcommands that are shown with the deployment's prefix, such as a `docker compose run` call, in place of `etcd-ops`. The other
+ * subcommands, such as `init` and `ui`, must run directly on a host.
  */
 const PREFIXED_COMMANDS =
   'apply at backup check cluster compact copy deleted diff export fleet gc get hash help history import info inspect list members ' +

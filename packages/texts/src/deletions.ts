@@ -13,7 +13,7 @@ export interface NamedDeletion {
   release?: { name: string; namespace: string } | undefined;
   /** In an alarm, the deleted objects that are important enough to raise an alarm on their own. */
   objects?: readonly string[] | undefined;
-  /** In an alarm, the number of further deletions that it covers. */
+  /** In an alarm, the number of additional deletions that the same alarm covers. */
   moreDeletions?: number | undefined;
 }
 

@@ -35,8 +35,8 @@ export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshn
 }
 
 /**
- * Formats a time and its age. The time is rounded up to a whole second, like the time of the restored state in the same report, so that one
- * instant is never shown as two different times.
+ * Formats a time and its age. The time is rounded up to a whole second, because the report rounds the time of the restored state in the
+ * same way. Otherwise one instant could appear as two different times.
  */
 function describeTime(time: string, nowMs?: number): LocalizedText {
   const timeMs = Date.parse(time);

@@ -38,13 +38,14 @@ function ordinaryLine(line: string): string {
   const rest = line.slice(indent.length).replace(/^[\u200B-\u200D\u2060\uFEFF]+/u, '');
   const plainIndent = indent.replaceAll(ZERO_WIDTH, '').replaceAll(/[^ -]/gu, ' ');
   const [found = '', key = '', colon, blanks = ''] = KEY.exec(rest) ?? [];
-  // `http://...` and `a:b` are values. Only an unusual space or a full-width colon shows that a key was meant.
+  // Text such as `http://...` or `a:b` is a value. Treat the text before a colon as a key only if the colon is full-width, or has an
+  // unusual space next to it.
   const isKey = colon === '：' || (blanks !== '' && /[^ ]/u.test(blanks));
   const plain = isKey ? `${key}: ${rest.slice(found.length)}` : rest;
   return `${plainIndent}${plain}`.replaceAll(SCHEDULE, '$1"$2"');
 }
 
-/** Returns the most likely mistake in a line that is not valid YAML, if its characters reveal one. */
+/** Guesses from the characters of an invalid YAML line what the mistake is. Returns undefined if the line gives no clue. */
 export function likelyMistake(line: string): { en: string; zh: string } | undefined {
   const outside = line.replaceAll(/"[^"]*"|'[^']*'/g, '').replace(/(?:^|\s)#.*$/, '');
   const sign = Object.keys(FULL_WIDTH).find((one) => outside.includes(one));

@@ -23,7 +23,7 @@ export interface YamlFault {
 export interface ReadYaml {
   document: Document.Parsed;
   lines: LineCounter;
-  /** The first error of each line only, because the parser often reports one mistake several times. */
+  /** The syntax errors. Each line has at most one, its first, because the parser often reports the same mistake several times. */
   faults: YamlFault[];
 }
 

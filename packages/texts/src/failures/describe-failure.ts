@@ -76,7 +76,7 @@ export function failureLine(error: EtcdOpsError): LocalizedText {
   };
 }
 
-/** Returns the innermost cause that the message does not contain yet. */
+/** Returns the message of the error's innermost cause, leaving out causes that the error's own message already contains. */
 function reasonOf(error: EtcdOpsError): string | undefined {
   const mainMessage = oneLine(error.message);
   const reasons: string[] = [];
@@ -87,7 +87,8 @@ function reasonOf(error: EtcdOpsError): string | undefined {
 }
 
 /**
- * Matches a raw OpenSSL error, such as `40CDC992F17F0000:error:0A00045C:SSL routines:...`. The message already explains it in plain words.
+ * Matches a raw OpenSSL error, such as `40CDC992F17F0000:error:0A00045C:SSL routines:...`. Our own error message already explains that
+ * error in plain words.
  */
 const OPENSSL_LINE = /^[0-9A-F]+:error:/;
 

@@ -53,8 +53,8 @@ const MAYBE_OTHER_HOST =
 
 /**
  * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...` or `file:///...`.
- * A text that looks like a remote store never becomes a new local folder, because backups that are meant to be off-site would stay on this
- * host.
+ * A text that looks like a remote store is never used as the name of a new local folder. Otherwise backups that are meant to be off-site
+ * would stay on this host.
  * @param provider The provider, if it was given separately.
  * @param directory The directory against which relative paths are resolved.
  * @throws ValueError if the text contradicts the provider, or the store is not supported.
@@ -69,7 +69,7 @@ export function parsePlace(text: string, provider: StoreProvider | undefined, di
       SECRET.test(plain) ||
       (provider !== 'Local' && isStoreAddress(plain)) ||
       (provider === undefined && (isServerAddress(plain) || OTHER_HOST.test(plain))));
-  // Earlier versions parsed such a text as a folder, so keep using the backups that are in it.
+  // Earlier versions treated a mistyped URL as the name of a local folder. If that folder has backups, keep using it.
   if (isMistyped && isLocal && holdsRepositories(resolve(directory, text))) {
     return { provider: 'Local', bucket: text, mistakenFor: text };
   }
@@ -91,7 +91,8 @@ interface RemoteSettings {
 }
 
 /**
- * Returns the bucket that a plain name probably means when remote store settings are also given. A path such as `./name` means a folder.
+ * Returns the bucket that the user probably meant, if a plain name was given together with settings for a remote store. A path such as
+ * `./name` always means a folder.
  */
 export function intendedBucket(text: string, settings: RemoteSettings): string | undefined {
   const { endpoint, region, account, credentials } = settings;
@@ -183,7 +184,9 @@ function holdsCredentials(): ValueError {
   return new ValueError(explanation, { isSecret: true });
 }
 
-/** Builds the error for a server address in place of a bucket. `folder` is the text as written, if it could name a local folder. */
+/**
+ * Builds the error for a server address that was given instead of a bucket. `folder` is the user's text, if it could name a local folder.
+ */
 function notABucket(address: string, folder?: string): ValueError {
   if (/[?#@]/.test(address)) return holdsCredentials();
   const intended = intendedLocation(address);

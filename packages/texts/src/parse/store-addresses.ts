@@ -24,8 +24,8 @@ const RESOURCE_NAMES: readonly (readonly [RegExp, string])[] = [
 const AZURE_HOST = /^([a-z0-9]{3,24})\.blob\.core\.(windows\.net|chinacloudapi\.cn|usgovcloudapi\.net)$/;
 
 /**
- * Extracts the account from the host name of an Azure storage account. It also returns the endpoint, unless the account is in the global
- * Azure cloud.
+ * Extracts the account name from the host name of an Azure storage account. For an account outside the global Azure cloud, it also returns
+ * the endpoint.
  */
 export function azureAccount(host: string): { account: string; endpoint?: string } | undefined {
   const [name, account, domain] = AZURE_HOST.exec(host.toLowerCase()) ?? [];
@@ -49,7 +49,9 @@ export function intendedLocation(address: string): string | undefined {
   return undefined;
 }
 
-/** Returns whether a text without a scheme is the address or resource name of a store, so that no folder or bucket can be meant. */
+/**
+ * Returns whether a text without a URL scheme is the address or resource name of a store. If so, it is not the name of a folder or bucket.
+ */
 export function isStoreAddress(text: string): boolean {
   const host = text.split('/', 1)[0]!.toLowerCase();
   return intendedLocation(text) !== undefined || /^arn:\w/.test(host) || STORE_DOMAINS.test(host);

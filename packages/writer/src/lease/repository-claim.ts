@@ -109,7 +109,7 @@ export class RepositoryClaim {
     return this.#wasRefused;
   }
 
-  /** The record that the store is known to have accepted last. */
+  /** The most recent writer record that the store is known to have accepted. */
   get stored(): WriterRecord | undefined {
     return this.#previousRecord ?? undefined;
   }
@@ -141,7 +141,7 @@ export class RepositoryClaim {
     const rivals = this.#rivalsIn(found, kinship);
     if (this.isHeld) {
       // Two writers of one cluster may notice at the same time that the cluster was restored. The writer that has been active for longer
-      // starts the new timeline, and the other writer follows it.
+      // starts the new backup history (timeline), and the other writer joins that history.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
       if (senior.length > 0) throw this.#inUse(senior);
       return;
@@ -154,8 +154,8 @@ export class RepositoryClaim {
       if (rule?.to !== 'free') throw this.#inUse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     }
-    // Refuse early only if the store's time is known. Without a record of its own, this writer can only estimate that time, so it stores a
-    // claim and lets `#confirmClaim` decide.
+    // Refuse the lease at this point only if the store's time is known. This writer learns that time by writing a record. If it has not
+    // written one yet, it stores a claim and lets `#confirmClaim` decide.
     if (isBlocked && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
     await this.#write('claims', signal);
     try {
@@ -171,8 +171,8 @@ export class RepositoryClaim {
   async renew(signal?: AbortSignal): Promise<void> {
     if (!this.isHeld) return await this.take('unproven', signal);
     if (!this.#isConfirmed) {
-      // Check for other writers before the first renewal of an adopted lease. The adopted record may have been left by a clean shutdown,
-      // and another writer may have taken over right afterwards.
+      // If this process continued an existing lease with `adopt`, check for other writers before renewing it for the first time. The lease
+      // may date from before a clean shutdown, and another writer may have taken over since.
       const rivals = this.#rivalsIn(await this.others(signal), 'unproven');
       if (rivals.length > 0) {
         this.#heldUntilMs = -Infinity;
@@ -334,8 +334,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Withdraws a claim after the lease was refused. This writer's earlier record is put back, because that record shows which timeline
-   * belongs to this cluster.
+   * Withdraws this writer's claim after the lease was refused. The writer's earlier record is put back, because that record shows which
+   * backup history (timeline) belongs to this cluster.
    */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
@@ -355,8 +355,8 @@ export class RepositoryClaim {
 }
 
 /**
- * Returns the last revision that was seen on the previous timeline, before a restore. A revision that the new timeline also has is ignored,
- * because that revision may have been seen after the restore.
+ * Returns the newest revision that etcd had before it was restored, that is, on the previous timeline. A revision number that also exists
+ * after the restore is ignored, because it may have been observed on the restored cluster.
  */
 function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
   const { timeline, headRevision = 0, seenAt, due } = before;

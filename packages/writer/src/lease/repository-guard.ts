@@ -46,12 +46,12 @@ export interface FullAgainstHistory {
 /** The TTL of the lease that is acquired before a full snapshot of a cluster without deltas. The watchers renew the lease afterwards. */
 const UNWATCHED_TTL_MS = 180_000;
 /**
- * Limits for the wait of a one-off snapshot, which gives the active writer time to upload two deltas. The wait is capped, because a repair
- * may depend on the snapshot.
+ * How long a one-off snapshot waits for the active daemon's uploads. The wait is long enough for two deltas, but has a maximum, because a
+ * repair may be waiting for the snapshot.
  */
 const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
 /**
- * For each cluster without deltas, the revision of the cluster when another writer was first seen. Only later changes can show that both
+ * For each cluster without deltas, its revision when a competing writer was first seen. Only changes after that revision can show that both
  * writers back up the same cluster, because a clone has the earlier changes too.
  */
 const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
@@ -108,7 +108,7 @@ async function findRivals({ spec, bus, store, clock, signal }: GuardedFull, { re
 
 /**
  * Returns whether two writers of a cluster without deltas back up the same cluster. The other writer must have uploaded a full snapshot
- * since the first check, and the new snapshot must contain the changes from that upload.
+ * since this writer first noticed it, and this writer's new snapshot must contain the changes from that upload.
  */
 function provesOneCluster(
   { revision, anchor, compared, isWatched }: FullAgainstHistory,

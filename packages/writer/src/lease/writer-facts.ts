@@ -7,8 +7,8 @@ export interface WriterOfCluster {
   /** Id of the installation, a single daemon or a fleet of services, that writes the backups. */
   writer: string;
   /**
-   * True if the installation consists of only this process. The writer record then names the process. A successor on this machine can check
-   * that the process has ended, and need not wait for the record to expire.
+   * True if this process is the whole installation. The writer record then identifies the process. The next daemon on this machine can
+   * check that the process has exited, and need not wait for the record to expire.
    */
   isAlone: boolean;
   seenAtMs: number;

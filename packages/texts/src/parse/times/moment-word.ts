@@ -26,7 +26,8 @@ const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 
 /**
- * Parses `live`, `latest`, a revision, a revision with its timeline (`184467@2`), a time, or else a pin.
+ * Parses `live`, `latest`, a revision, a revision in a numbered backup history (`184467@2` is in timeline 2), or a time. Any other text is
+ * taken as the name of a pin, which is a saved point in time.
  * @throws TimeError
  */
 export function parseMomentWord(typed: string, context: TimeContext): MomentWord {
