@@ -38,8 +38,8 @@ function ordinaryLine(line: string): string {
   const rest = line.slice(indent.length).replace(/^[\u200B-\u200D\u2060\uFEFF]+/u, '');
   const plainIndent = indent.replaceAll(ZERO_WIDTH, '').replaceAll(/[^ -]/gu, ' ');
   const [found = '', key = '', colon, blanks = ''] = KEY.exec(rest) ?? [];
-  // Text such as `http://...` or `a:b` is a value. Treat the text before a colon as a key only if the colon is full-width, or has an
-  // unusual space next to it.
+  // Text such as `http://...` or `a:b` is a value. Treat the text before a colon as a key only if the colon is full-width, or is
+  // followed by an unusual space.
   const isKey = colon === '：' || (blanks !== '' && /[^ ]/u.test(blanks));
   const plain = isKey ? `${key}: ${rest.slice(found.length)}` : rest;
   return `${plainIndent}${plain}`.replaceAll(SCHEDULE, '$1"$2"');

@@ -48,8 +48,8 @@ export class Handover {
   }
 
   /**
-   * While no daemon is active, returns another standby that is better suited to become active than this one. Low reserved disk space
-   * (`reserve`) makes this host less suited only if it has already handed over once.
+   * While no daemon is active, returns another standby that is better suited to become active than this one. Having less than the reserved
+   * disk space (`reserve`) makes this host less suited only if it has already handed over once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
     const [able] = await this.#readAble(false);
