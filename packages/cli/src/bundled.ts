@@ -62,8 +62,8 @@ function openCurrentPack(path: string): CodePack | undefined {
 }
 
 /**
- * Returns the path of the cache file. Each command has a separate file, because commands run different functions. A run that only prints a
- * plan also has a separate file.
+ * Returns the path of the file that caches compiled code. Each command has a separate file, because commands call different functions. For
+ * the same reason, a dry run has a separate file from a real run.
  */
 function cacheFile(): string | undefined {
   const root = process.env['NODE_COMPILE_CACHE'];

@@ -18,7 +18,7 @@ export interface CompiledChunk {
 /**
  * Writes V8's compiled code for the bundle's chunks into one cache file (see `PackIndex`), so that the next run starts faster. The command
  * does not fail if the cache cannot be written.
- * @param options `pack` is the previous cache, whose other chunks are kept. With `isPartial`, the next run writes the cache again.
+ * @param options `pack` is the previous cache. Chunks that only it contains are kept. With `isPartial`, the next run rewrites the cache.
  */
 export function keepCode(
   path: string,

@@ -2,8 +2,8 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 /**
  * The index of a code pack, which is the V8 code cache of one command. A pack holds the length of its index (4 bytes, little-endian), the
- * index as JSON, and then the code and the source of each chunk. It is one file, because opening two for each of a hundred chunks takes a
- * tenth of a short command's time.
+ * index as JSON, and then the code and the source of each chunk. A pack is a single file for speed. The bundle has about a hundred chunks,
+ * and opening two files per chunk would take a tenth of a short command's run time.
  */
 export interface PackIndex {
   /** Whether a failed run wrote the pack. */
@@ -58,8 +58,8 @@ export function openCodePack(path: string): CodePack | undefined {
 }
 
 /**
- * Returns a function that reads parts of the file into one reused buffer, because newly allocated memory costs more time than the read. The
- * buffer is released in a long-running service.
+ * Returns a function that reads parts of the file into a buffer. The buffer is reused, because allocating new memory takes longer than the
+ * read itself. A long-running service does not keep the buffer for ever.
  */
 function readerOf(file: number): (position: number, length: number) => Buffer {
   let shared: WeakRef<Buffer> | undefined;

@@ -3,11 +3,11 @@ import { registerHooks } from 'node:module';
 const ZOD = '/node_modules/zod/';
 
 /**
- * Speeds up module resolution by bypassing Node's own search for modules whose path follows from their name. Node would look up each file,
- * its real path and its package.json, which takes a quarter of a command's start time. All other modules are resolved as usual.
+ * Speeds up the start by computing a module's path directly from its name where possible. Node's own search looks up each file, its real
+ * path and its package.json, which takes a quarter of a command's start time.
  *
- * This applies to the project's `.ts` files, whose relative imports are complete paths (a tidy rule checks this), and to zod, which is the
- * only library with many files.
+ * The shortcut applies to the project's `.ts` files, because their relative imports are complete paths (a tidy rule checks this). It also
+ * applies to zod, the only library with many files. All other modules are resolved as usual.
  */
 export function resolveQuickly(): void {
   registerHooks({

@@ -7,7 +7,10 @@ const FOLDER_FLAGS = { tempDir: '--temp-dir', cacheDir: '--cache-dir' };
 
 interface DiskCall {
   options: Readonly<Record<string, unknown>>;
-  /** The same options, with getters that record each read. A flag that is read from this object counts as having had an effect. */
+  /**
+   * The command's options, wrapped in getters that record each read. A flag that is read from this object is not reported as having no
+   * effect.
+   */
   watched: Readonly<Record<string, unknown>>;
 }
 

@@ -4,7 +4,7 @@ import { runProgram, type ProgramContext } from './program.ts';
 
 /** Runs one `etcd-ops` process from start to exit code. */
 export async function start(host: NodeJS.Process, environment: ProgramContext['environment']): Promise<void> {
-  // Users cannot act on the deprecation warnings of libraries. Developers and the tests ask for them with Node's own flags.
+  // Hide the deprecation warnings of libraries, because users cannot act on them. Developers and tests can turn them on with Node's flags.
   const hasFlag = host.throwDeprecation || host.traceDeprecation || 'noDeprecation' in host;
   if (!hasFlag) Object.assign(host, { noDeprecation: true });
   surviveClosedTerminal(host);

@@ -73,7 +73,7 @@ export async function planOpenMoment(
   fileOf: (() => Promise<string>) | undefined,
   signal: AbortSignal,
 ): ReturnType<typeof planSource> {
-  // The database of a data directory has no checksum at its end, as a snapshot file does, so the checksum test is skipped.
+  // A snapshot file ends with a checksum, but the database in a data directory does not. The checksum test is therefore skipped.
   const file = fileOf && { fromFile: await fileOf(), skipHashCheck: true };
   const point =
     options.snapshot === undefined

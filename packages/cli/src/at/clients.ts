@@ -60,7 +60,7 @@ export interface MomentAddresses {
    */
   cacheDirectory: string;
   etcd: Parameters<typeof pointedAtEtcd>[1];
-  /** The timeout for etcdctl. It is set if etcd is started only when its first client connects. */
+  /** The timeout for etcdctl. It is set only if the temporary etcd starts on demand, when the first client connects. */
   etcdTimeout: string | undefined;
 }
 

@@ -9,9 +9,9 @@ export interface NoKubernetes {
 }
 
 /**
- * Finds the key prefix (registry) of the Kubernetes objects in a backed-up state. Returns the first of `prefixes` that contains namespaces.
- * If only the default `/registry` was given and the data uses exactly one other prefix, returns that prefix. Otherwise returns an error
- * text.
+ * Finds the key prefix under which a backup holds its Kubernetes objects. Tries `prefixes` in order, and returns the first one that
+ * contains namespaces. If `prefixes` holds only the default `/registry`, and the backup uses exactly one other prefix, returns that other
+ * prefix. Otherwise returns an error message.
  */
 export async function findKubernetes(
   moment: ReadableMoment,

@@ -60,7 +60,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   }
   const each = (list: string, command: string): string =>
     `for __etcd_ops_name in ${list}; do ${command} "$__etcd_ops_name" 2>/dev/null; done`;
-  // Shell themes rebuild the prompt before each command, so the guard function must run after them.
+  // Shell themes rebuild the prompt before each command. The guard function, which adds our label to the prompt, must run after the theme.
   const bashHook = String.raw`case $PROMPT_COMMAND in *__etcd_ops_guard*) ;; *) PROMPT_COMMAND=$PROMPT_COMMAND$'\n'__etcd_ops_guard ;; esac`;
   const reset = [
     '__etcd_ops_guard() {',

@@ -128,7 +128,7 @@ function kubeconfigOf({ url, token }: ApiServer, { name, caFile }: { name: strin
   });
 }
 
-/** Prints the reason for a failure to the terminal, because the client sees only a closed connection. */
+/** Prints to the terminal why `work` failed. Without this message, the user would see only a client whose connection was closed. */
 async function reportingFailure<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
   try {
     return await work;

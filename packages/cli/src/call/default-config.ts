@@ -1,10 +1,11 @@
 /**
  * Decides whether a call (one invocation of a command) uses the default configuration file, which `init` writes.
  *
- * The file is matched to a call with the comparisons in `choose-cluster/known-cluster.ts`, which also match a call to a cluster that a
- * daemon or fleet backs up. Such a cluster supplies only the locations of etcd and the backups, after the options are validated. The file
- * does more: it can contain any setting, such as encryption recipients, retention or notification receivers. It takes precedence over
- * etcdctl's environment variables and over the settings of all daemons, and it also applies to commands that create a repository.
+ * `choose-cluster/known-cluster.ts` checks whether the call is for the cluster that the file describes. The same checks are used to match a
+ * call to a cluster that a running daemon or fleet backs up, but the two matches have different effects. A daemon or fleet supplies only
+ * the locations of etcd and the backups, after the options are validated. The file can supply any setting, such as encryption recipients,
+ * retention or notification receivers. The file takes precedence over etcdctl's environment variables and over the settings of all daemons.
+ * It also applies to commands that create a repository.
  */
 import { join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
@@ -26,8 +27,8 @@ const CERTIFICATES = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
 
 /**
  * Returns the configuration file that `init` wrote, unless the user specified another cluster or another file. The file is also used if the
- * user specified the cluster that the file describes. The commands that our messages suggest do so, and they need the key and the
- * credentials from the file. Prints whether the file is used.
+ * user explicitly specified the cluster that the file describes. This matters because the commands that our messages suggest specify the
+ * cluster, but still need the key and the credentials from the file. Prints whether the file is used.
  * @throws UsageError for a mistake in the file.
  */
 export async function chooseDefaultFile(
@@ -60,7 +61,7 @@ export async function chooseDefaultFile(
   }
 
   const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, correction);
-  // If a program reads standard error, the note is printed only as part of an error.
+  // If standard error is meant for a program, the note about the configuration file is printed only when the command fails.
   if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
   host.tell(note);
   return {};
@@ -81,7 +82,9 @@ function findOtherEndpoints({ options, environment }: Call, daemon: CallOptions)
   return endpoints === undefined || ownsEndpoints({ etcd: daemon }, endpoints) ? undefined : endpoints;
 }
 
-/** Returns, as flags, the settings of the default file that the user may need to add when a command works on other backups. */
+/**
+ * Returns flags to suggest when a command works on backups that the default file does not describe. The flags repeat the file's settings.
+ */
 async function suggestSavedFlags(call: Call, daemon: CallOptions, needsEtcd: boolean): Promise<string[]> {
   const { missingFlags } = await import('./dropped-settings.ts');
   const usable = Object.entries(call.command.flags).filter(([key]) => !isOverruled({ key, name: flagName(key) }, call));
@@ -100,8 +103,8 @@ function suggestClusterName(
   if (settings.has('clusterName')) return undefined;
   // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
   const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-  // The saved cluster name is not suggested for a different etcd. With that name, the other etcd would be backed up into the saved
-  // cluster's repository.
+  // If the command connects to a different etcd, do not suggest the saved cluster name. With that name, the different etcd would be backed
+  // up into the saved cluster's repository.
   if (isOtherEtcd && !isCompared) return [];
   const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
   return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
@@ -118,8 +121,8 @@ function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | unde
 }
 
 /**
- * Applies the saved information about this host's disks. It does not depend on the cluster, so it is applied even if the command does not
- * use the default file.
+ * Applies the saved information about this host's disks. This information is the same for every cluster, so it is applied even if the
+ * command does not use the default configuration file.
  */
 export function followRecordOfHost({ saved }: Call, host: Host): void {
   followDiskRecord(saved?.path ?? findDefaultFile(host));
@@ -130,7 +133,8 @@ export function followRecordOfHost({ saved }: Call, host: Host): void {
  * unreachable without them.
  */
 export function followNetworkOfService({ saved, options }: Call, host: Host): void {
-  // A local store needs no proxy. The service's proxy is then meant for the webhook, and may be unable to reach the Kubernetes API server.
+  // A local store needs no proxy, so the service must be using its proxy for the webhook. That proxy may be unable to reach the Kubernetes
+  // API server.
   if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
   const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;

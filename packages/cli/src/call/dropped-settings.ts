@@ -32,9 +32,9 @@ export function droppedNote(path: string, saved: CallOptions, flags: readonly st
 }
 
 /**
- * Returns, as flags, the settings of the default file that the user may need to add when a command works on other backups. Credentials are
- * included only together with the server that they belong to. Suggesting `--config` would be shorter, but would also apply the saved
- * retention policy and state directory.
+ * Returns flags to suggest when a command works on backups that the default configuration file does not describe. The flags repeat the
+ * file's settings. Credentials are included only together with the address of their server. Suggesting `--config` would be shorter, but
+ * would also apply the saved retention policy and state directory.
  */
 export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needsEtcd: boolean): string[] {
   const { options, settings } = call;

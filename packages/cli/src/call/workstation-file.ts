@@ -18,8 +18,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   if (writes === undefined || hasRecipients) return false;
   const place = options as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
-  // A saved private key shows that the backups are encrypted, because `init` saves a key only for encrypted backups. Unlike the store's
-  // contents, this evidence cannot be forged by someone with access to the store.
+  // `init` saves a private key only for encrypted backups, so a saved key proves that the backups are encrypted. Someone with access to the
+  // store could forge the store's contents, but not this local setting.
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
   if (!isEncrypted && !hasKey) return false;
   if (options['once'] === true && (isRecorded || hasKey)) return true;

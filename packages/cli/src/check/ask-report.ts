@@ -12,8 +12,8 @@ interface ReportOptions extends NatsOptions, OpsOptions {
 
 /**
  * Requests a cluster's status from the daemon or fleet over NATS, for `etcd-ops check`. Returns undefined if no daemon or fleet manages the
- * cluster. A daemon or fleet that should be running but does not respond is reported as a problem. `pins` are the ids of the repository's
- * pins, which show whether a deletion alarm has been cleared.
+ * cluster. If a daemon or fleet should be running but does not respond, a problem is reported. `pins` lists the IDs of the repository's
+ * pins, which protect backups from deletion. The list is used to tell whether an alarm about deleted keys has been cleared.
  */
 export async function askReport(
   options: ReportOptions,

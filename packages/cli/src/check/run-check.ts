@@ -102,7 +102,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
 function offsiteStore({ offsite, isOfWorkstation = false }: CheckOptions): OffsiteStore | undefined {
   if (offsite === undefined) return undefined;
   const { store } = offsite;
-  // A workstation inherits the path of an off-site directory from the hosts, but does not have to mount that directory.
+  // A workstation copies the path of the off-site directory from the etcd hosts' settings. The directory need not exist on the workstation.
   if (isOfWorkstation && store.provider === 'Local' && !existsSync(store.bucket)) return undefined;
   return { ...offsite, open: () => openGivenStore(store), mayLackAccess: isOfWorkstation };
 }
@@ -158,7 +158,7 @@ function describeAll(
   language: Language,
   { omitsCheck = false } = {},
 ): DescribedProblem[] {
-  // The cluster name is not added to the suggested command that starts a service, because that command does not accept one.
+  // A remedy may suggest a command that starts a service. Such a command accepts no cluster name, so none is added.
   return problems.flatMap((problem) =>
     describeProblems(
       [problem],

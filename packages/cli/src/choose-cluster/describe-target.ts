@@ -40,8 +40,8 @@ interface Origins {
 }
 
 /**
- * Returns the lines to print before a command starts: what it changes, which cluster was found, and which environment variables select
- * etcd. Without --verbose, only the first of these lines that applies is returned.
+ * Returns up to three lines to print before a command starts. They say what the command changes, which cluster was found, and which
+ * environment variables select etcd. Without --verbose, at most one line is returned: the first in that order that applies.
  */
 export function preamble(
   { variables, found, target }: Origins,
@@ -91,7 +91,7 @@ function describeEtcd(options: Options, uses: Uses): LocalizedText {
       const { en, zh } = describeFleet(options);
       return { en: `the cluster${name} of ${en}`, zh: `${zh}中的集群${name}` };
     }
-    // The command takes the endpoints from the record in the repository.
+    // The command uses the etcd endpoints that are recorded in the repository.
     if (uses.fleet === 'one-cluster') {
       const store = describeStore(options);
       return { en: `the cluster${name}, whose backups are in ${store}`, zh: `集群${name}（备份位于 ${store}）` };

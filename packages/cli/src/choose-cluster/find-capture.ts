@@ -27,8 +27,8 @@ export async function findCapture(
   { options: given, settings }: Pick<Call, 'options' | 'settings'>,
   host: Host,
 ): Promise<CapturedBy | undefined> {
-  // No daemon is needed if the command reads a secondary store or an earlier version of the primary store. Uploading the backlog would
-  // change neither.
+  // The command may read a secondary store, or the primary store as it was at an earlier time. A daemon's pending uploads would not change
+  // what the command reads, so no daemon is needed.
   if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
   const source = settings.get('nats')?.source;
   const isNamed = source === 'flag' || (source !== undefined && !settings.has('bucket'));

@@ -25,7 +25,7 @@ export interface ClusterSearch {
 
 export interface Found {
   cluster?: KnownCluster | undefined;
-  /** The name of the cluster. It is set if nothing else is known about the cluster. */
+  /** The name of the cluster, for cases in which the search found the name but none of the cluster's settings. */
   name?: string | undefined;
   /** Corrected store options, if --bucket named the cluster's own folder instead of its parent. */
   store?: Options | undefined;
@@ -34,7 +34,7 @@ export interface Found {
    * clusters.
    */
   stateDir?: string | undefined;
-  /** The flags that connect to that daemon, if it uses an external NATS. */
+  /** The flags that connect to the daemon of `stateDir`, if that daemon uses an external NATS server. */
   nats?: Options | undefined;
 }
 
@@ -59,8 +59,8 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
-  // Some commands take a safety backup before they change etcd. Their endpoints select the repository, so that this backup does not go into
-  // the repository of a different etcd.
+  // Some commands take a safety backup before they change etcd. For these commands, the etcd endpoints determine the repository. This keeps
+  // the safety backup out of the repository of a different etcd.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
   const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
@@ -86,8 +86,9 @@ export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>):
 }
 
 /**
- * Chooses between the backups in the default directory and those of a known cluster (one that a daemon or fleet backs up to another store),
- * and prints the choice. Returns the known cluster if the directory contains only stray backups of the same etcd.
+ * Chooses between two sets of backups, and prints the choice. One set is in the default directory. The other belongs to a cluster that a
+ * daemon or fleet backs up to another store. That cluster is returned if the default directory holds only stray safety backups of its etcd
+ * (see `ownerOfStray`).
  */
 async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = search;
@@ -177,7 +178,7 @@ async function chooseAmongKnown(
   return {};
 }
 
-/** Narrows the known clusters by --endpoints, so that the backups of one cluster are not paired with another etcd. */
+/** Keeps only the known clusters that match --endpoints, so that a command never uses one cluster's backups with another cluster's etcd. */
 async function filterByEndpoints(
   clusters: KnownCluster[],
   { options, uses }: ClusterSearch,
@@ -189,7 +190,9 @@ async function filterByEndpoints(
   return same.length === 0 && (uses.etcd === 'alone' || uses.checksCluster === true) ? clusters : same;
 }
 
-/** Finds the repository for the safety backup that precedes a change, if only the endpoints identify the cluster. */
+/**
+ * Finds the repository in which to store a safety backup before a command changes etcd. It is used if the user gave only etcd endpoints.
+ */
 export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Found> {
   const { options, isSet } = search;
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
@@ -225,8 +228,8 @@ async function knownFor(
   host: Host,
   scope: { withFleet: boolean },
 ): Promise<KnownClusters> {
-  // ETCD_OPS_STATE_DIR does not always mean that there is a local daemon. The container image always sets it, even in the containers of a
-  // fleet.
+  // A value in ETCD_OPS_STATE_DIR does not prove that there is a local daemon. The container image always sets this variable, even in the
+  // containers of a fleet.
   const isOverruled =
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
   const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);

@@ -27,7 +27,7 @@ export interface ServiceFolders {
  */
 export async function clusterOfSnapshotService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {
   const file = join(settings, 'snapshot.env');
-  // A variable of EnvironmentFile= overrides that of Environment=. Source: systemd.exec(5).
+  // In a systemd unit, a variable from EnvironmentFile= overrides the same variable from Environment=. Source: systemd.exec(5).
   const environment = { ETCD_OPS_BUCKET: join(state, 'backups'), ...readVariables(file) };
   const saved = await readServiceOptions(environment, COMMANDS);
   const options = withAbsolutePaths({ ...etcdctlOptions(saved, environment), ...saved }, state);

@@ -7,7 +7,7 @@ import type { Options } from '../store/places.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { Call, CallOptions } from '../options/call.ts';
 
-/** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */
+/** A cluster that a daemon, the installed service or a fleet backs up. Its settings fill in the options that the user omitted. */
 export interface KnownCluster {
   name: string;
   /** Where the cluster was found, such as "the daemon of /var/backups/etcd/.etcd-ops/prod". */
@@ -47,7 +47,8 @@ export function namesOtherBackups(
   { options, settings }: Pick<Call, 'options' | 'settings'>,
   saved: CallOptions,
 ): boolean {
-  // The account is not compared. The configuration file may omit it because the credentials contain it, while the user passes it as a flag.
+  // The storage account is not compared. The user may pass it as a flag even though the configuration file has it only inside the
+  // credentials.
   const { storageProvider, bucket, storeFolder } = options;
   const differs = (key: string): boolean => settings.has(key) && options[key] !== saved[key];
   return (

@@ -42,7 +42,7 @@ export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
 /**
  * Lists the clusters that this user's running daemons and the installed systemd services back up.
  * @param scope.withFleet If no cluster is found, asks the fleet at ETCD_OPS_NATS_URL.
- * @param scope.stateDir The state directory of one more daemon to ask, such as the one of this pod.
+ * @param scope.stateDir The state directory of an additional daemon to ask, such as the daemon in this pod.
  */
 export async function listKnown(
   host: Host,
@@ -75,8 +75,8 @@ function sourceOf(daemon: {
 
 function installedServices(folders: ServiceFolders): Source[] {
   const load = async () => {
-    // Fail if the state directory is not readable. It belongs to the service's user, so other users would otherwise be told that there are
-    // no backups.
+    // Fail if the state directory is not readable. Only the service's user can read it, and without this check other users would wrongly be
+    // told that there are no backups.
     if (existsSync(folders.state)) accessSync(folders.state, constants.R_OK | constants.X_OK);
     return await import('./installed-service.ts');
   };

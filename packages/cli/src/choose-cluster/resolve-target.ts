@@ -7,7 +7,7 @@
  *    used.
  * 3. A known cluster supplies the remaining options (`list-known.ts`). Clusters are known from a daemon, the installed service or a fleet.
  *    If a daemon does not respond, the record in its state directory is read. Stopped daemons are considered last.
- * 4. etcdctl's environment variables are used, unless they name a different etcd than the backups belong to.
+ * 4. etcdctl's environment variables are used, unless they point to an etcd cluster other than the one that was backed up.
  * 5. If the endpoints are still unset, they come from the repository (`store/recorded-etcd.ts`). This step is skipped if an etcd listens on
  *    the default address.
  * 6. If a command changes etcd and was given only endpoints, the repository of that etcd is located for the safety backup (`same-etcd.ts`).
@@ -86,8 +86,8 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   if (uses.etcd !== undefined) {
     options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
-  // The etcd user that is saved for backups is never used to write keys. A user from --user or from etcdctl's environment variables was
-  // chosen by the operator, and may be used to write.
+  // The etcd user in the saved backup settings is never used to write keys. Writing is allowed with a user that the operator chose through
+  // --user or etcdctl's environment variables.
   const isPerson =
     options['etcdUsername'] !== undefined && (settings.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, search);
@@ -119,7 +119,10 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Warns about the flags that have no effect according to the command's definition, and returns the reporter for further warnings. */
+/**
+ * Warns about flags that have no effect according to the command's definition. Returns an object that can report more ineffective flags
+ * later.
+ */
 async function reportIdleFlags(call: Call, uses: Uses, host: TargetHost): Promise<IdleFlagReporter> {
   const { command, options, words, settings } = call;
   const reporter = new IdleFlagReporter(settings, await openIdleNotes(options, uses, host));
@@ -150,7 +153,7 @@ async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText |
   return known && describeTarget({ ...known.store, clusterName: known.name }, uses);
 }
 
-/** Takes the endpoints from the repository's record if nothing listens on etcd's default port on this machine. */
+/** Uses the etcd endpoints that are recorded in the repository, if nothing listens on etcd's default port on this machine. */
 async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Options> {
   const { options, uses, isSet } = search;
   // The `recover` commands read the record themselves.
@@ -224,8 +227,8 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
 }
 
 /**
- * Adds the settings from etcdctl's environment variables. The module for this imports the store clients, so it is loaded only if one of the
- * variables is set.
+ * Adds the settings from etcdctl's environment variables. The module that reads these variables imports the store clients, which are slow
+ * to load. It is therefore loaded only if one of the variables is set.
  */
 async function withVariables(
   { options, uses }: ClusterSearch,

@@ -22,11 +22,11 @@ export type CommandLine =
   | { readonly kind: 'help'; readonly detail: HelpDetail; readonly action: string | undefined }
   | ({ readonly kind: 'run' } & Call);
 
-/** A call whose `settings` are only those of its flags and environment variables. */
+/** One invocation of a command, with only the `settings` that come from flags and environment variables. */
 type GivenCall = Omit<Call, 'saved' | 'options' | 'notes'>;
 
 /**
- * Reads a command's settings from the command line, the environment variables, and the configuration file that one of these two selects.
+ * Reads a command's settings from the command line, the environment variables, and the configuration file that a flag or variable selects.
  * @throws UsageError listing every mistake in all three sources.
  */
 export async function readCommandLine(
@@ -57,7 +57,8 @@ export async function readCommandLine(
 }
 
 /**
- * Fills the options that no flag or environment variable sets from a configuration file and the defaults, and validates the result.
+ * Completes and validates the options. An option that no flag or environment variable sets is taken from the configuration file, or else
+ * gets its default.
  * @throws UsageError listing `earlierProblems` and every mistake in the settings.
  */
 export async function completeCall(

@@ -2,7 +2,10 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags, helpWords } from './completed-flags.ts';
 
-/** A fish function that succeeds if the first non-flag word equals its argument or, without an argument, if there is no such word yet. */
+/**
+ * A fish function that tests the first non-flag word on the command line. With an argument, the function succeeds if the word equals that
+ * argument. Without an argument, it succeeds if no non-flag word has been typed yet.
+ */
 const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
   set -l words (commandline -opc)
   for word in $words[2..-1]

@@ -59,7 +59,7 @@ export function withSavedConnection(
   const isSameServer = (['storeEndpoint', 'storeAccount', 'storeRegion'] as const).every(
     (key) => (to[key] ?? first[key])?.replace(/\/$/, '') === saved[key]?.replace(/\/$/, ''),
   );
-  // Credentials in environment variables apply to the target only if its address is complete without the saved settings.
+  // Use credentials from environment variables only if the target store can be located without the settings that `init` saved.
   const usesVariables = (to.storeEndpoint !== undefined || saved.storeEndpoint === undefined) && hasStoreKeys();
   const hasCredentials =
     usesVariables || (to.storeCredentialsDir ?? to.storeCredentialsFile ?? to.storeProfile) !== undefined;

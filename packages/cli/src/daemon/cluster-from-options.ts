@@ -74,7 +74,7 @@ const FLAGS_OF_PLACES: Readonly<Record<string, string>> = {
   'destinations.store': '--offsite-bucket',
 };
 
-/** Returns the flag for a field of the spec. Error messages name flags, because command-line users do not know the fields. */
+/** Returns the flag that sets a field of the cluster spec. Error messages use flag names, because command-line users never see the spec. */
 function flagOf(path: readonly PropertyKey[]): string {
   const field = path.filter((part) => typeof part === 'string').join('.');
   return FLAGS_OF_PLACES[field] ?? flagOfField(settingFlags, field);

@@ -34,7 +34,8 @@ async function readSettings(path: string): Promise<Record<string, unknown> | und
     remedy: TEXT_REMEDY,
   });
   const { snapshot, ...top } = (readYaml(text, { uniqueKeys: false }).document.toJS() ?? {}) as Record<string, unknown>;
-  // Skip the sections of commands by their type, because a section can have the same name as a flag. `ui` is an example.
+  // Skip the file's per-command sections. They are recognised by value type, because a section such as `ui` can have the same name as a
+  // flag.
   const shared = Object.entries(top).filter(([, value]) => typeof value !== 'object' || Array.isArray(value));
   return { ...Object.fromEntries(shared), ...(typeof snapshot === 'object' && snapshot) };
 }

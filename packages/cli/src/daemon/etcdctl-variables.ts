@@ -64,8 +64,8 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
 }
 
 /**
- * Like `withEtcdctlVariables`, for a command without a repository. The variables are used unchecked, because no recorded cluster exists to
- * compare them with.
+ * Works like `withEtcdctlVariables`, but for a command that uses no repository. Without a repository there is no record of the cluster's
+ * endpoints, so the variables are used without comparison.
  * @throws UsageError for a variable that cannot be read.
  */
 export function withEtcdctlReach<Options extends ConnectionOptions>(
@@ -124,7 +124,10 @@ function isDefault({ endpoints, ...others }: VariableValues): boolean {
   return Object.keys(others).length === 0 && named.every((endpoint) => known.includes(addressOf(endpoint)));
 }
 
-/** Selects the values that do not switch an existing repository to another cluster. */
+/**
+ * Selects the values from etcdctl's environment variables that are safe to use. A value is unsafe if it would connect an existing
+ * repository to a different etcd cluster.
+ */
 async function selectCompatibleValues(
   store: ObjectStore,
   options: ConnectionOptions & RepositoryOptions,
@@ -140,8 +143,8 @@ async function selectCompatibleValues(
     sharesAddress(wanted, (await readRecordedEtcd(store, clusterName))?.endpoints ?? []);
   if (options.endpoints === undefined && !sharesAddress(wanted, [...known]) && !(await isOfMember())) {
     const of = [...known].join(', ');
-    // Without the variables, the default endpoint would be used. If that is not the backed-up cluster either, the user must specify
-    // --endpoints.
+    // If etcdctl's environment variables are ignored, the default endpoint is used. If the default endpoint does not belong to the
+    // backed-up cluster either, the user must specify --endpoints.
     if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) throw otherCluster(clusterName, of);
     const reason = {
       en: `the repository ${clusterName} contains backups of the cluster at ${of}. To back up another cluster, use --endpoints`,

@@ -55,7 +55,7 @@ export async function passwordFileOf(
   };
 }
 
-/** Splits `name:password` only if no password is given elsewhere; otherwise the colon belongs to the name. */
+/** Splits the user option at the colon, as in `name:password`. If a password is given separately, the colon is part of the user name. */
 function splitUser({ etcdUsername, etcdPassword }: PasswordOptions): { name?: string; password?: string } {
   if (etcdUsername === undefined) return {};
   const colon = etcdPassword === undefined ? etcdUsername.indexOf(':') : -1;

@@ -86,7 +86,7 @@ export function renderDeleted(
   ].join('\n');
 }
 
-/** Returns the row of a single deletion, or the row of an accident followed by the rows of its deletions. */
+/** Returns the table row for a single deletion. For a group of related deletions, returns a summary row and then the deletions' rows. */
 function rowsOf(
   parts: readonly ListedDeletionFacts[],
   { language, showAll }: { language: Language; showAll: boolean },

@@ -27,8 +27,8 @@ export async function explainByBucket(error: EtcdOpsError, options: CallOptions)
 }
 
 /**
- * Returns whether a wrong cluster name could be the cause of the error NO_BACKUP. The name is correct if the bucket's object versions show
- * deleted backups of that name, or if a secondary store was found for that name.
+ * Returns whether a wrong cluster name could be the cause of the error NO_BACKUP. The name is known to be correct in two cases: the
+ * bucket's object versions show deleted backups of that cluster, or a secondary store was found for that cluster.
  */
 function mayBeMisnamed(error: EtcdOpsError, { destination }: CallOptions): boolean {
   return error.code === 'NO_BACKUP' && error.facts['versions'] !== 'changed' && destination === undefined;

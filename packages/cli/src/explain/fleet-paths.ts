@@ -10,7 +10,8 @@ import { isPathFlag } from '../options/spec-fields.ts';
 import type { FailedCall } from './failed-call.ts';
 
 /**
- * Groups of options that a fleet's configuration sets to paths. If one file of a group is missing on a host, the others usually are too.
+ * Groups of related options whose values in a fleet's configuration are file paths. If one file of a group is missing on a host, the other
+ * files usually are too.
  */
 const PATH_GROUPS = [
   ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
@@ -18,14 +19,15 @@ const PATH_GROUPS = [
 ];
 
 /**
- * Improves the error of a command that took a path from a fleet's configuration, such as a certificate that exists only in the services'
- * containers. Other errors are returned unchanged. The fleet is asked again here, because commands read its configuration in several ways.
+ * Improves the error of a command that took a file path from a fleet's configuration. For example, the path may name a certificate that
+ * exists only in the fleet's containers. Other errors are returned unchanged. This function requests the configuration from the fleet
+ * again, because commands do not all obtain it in the same way.
  */
 export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host: Host): Promise<EtcdOpsError> {
   const { options, target } = call;
   if (error.code.startsWith('BUS_')) return error;
-  // If the fleet's restorer service ran this command, the path is missing on the host of that service. A copy on this machine would not
-  // help.
+  // If the fleet's restorer service ran this command, the file is missing on the host of that service. Copying the file to this machine
+  // would not help.
   if (usesOfCall(call).fleet === 'runs-command') return error;
   const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
   if (named.every((path) => existsSync(path))) return error;

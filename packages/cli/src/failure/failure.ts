@@ -79,8 +79,8 @@ export function reportFailure(
 }
 
 /**
- * Returns whether the error code's general cause should be omitted. For example, when a search finds no deletion, the general cause would
- * wrongly suggest that backups are lost.
+ * Returns whether to omit the standard explanation that belongs to the error code. For example, when a search finds no deletion, the
+ * standard explanation would wrongly suggest that backups are lost.
  */
 function explainsItself({ code, facts }: EtcdOpsError): boolean {
   return ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['deletions'] === 0;

@@ -2,7 +2,10 @@ import type { DestinationSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, type EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** Makes an error of the off-site store refer to the --offsite flags. The code for this is loaded only if there is an off-site store. */
+/**
+ * Rewrites an error from the off-site store so that it names the --offsite flags. The rewriting code is loaded only if an off-site store is
+ * set.
+ */
 export async function withFlagsOfCopy(
   error: EtcdOpsError,
   offsite: DestinationSpec | undefined,

@@ -7,8 +7,8 @@ import { TERMINAL } from '../output/reach-flags.ts';
 type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
 
 /**
- * Extends the remedy of a decryption error with the advice to pass the recovery key. After `init`, that is the key that the user has; the
- * daemon's key file stays on the hosts.
+ * Adds advice to a decryption error: pass the recovery key. After `init`, the recovery key is the private key that the user holds. The
+ * daemon's own key file stays on the etcd hosts.
  */
 export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
   if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;

@@ -33,9 +33,9 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 
 /**
  * Returns the configuration of a cluster that a command is about to back up and then change, as `recover` and `members remove` do. This
- * safety backup must match the daemon's backups, so its settings come from the fleet (--nats) or from the record in the repository, and
- * flags override them. The record could be forged, so it is not trusted to select the encryption recipients or the server that receives a
- * password.
+ * safety backup must have the same settings as the daemon's backups. The settings therefore come from the fleet (--nats) or from the
+ * daemon's record in the repository, and flags override them. The record could be forged, so it is not trusted to select the encryption
+ * recipients or the server that receives a password.
  * @throws EtcdOpsError of the store or of NATS, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
@@ -63,7 +63,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
     timeouts: {
       ...stored?.timeouts,
       connectMs: options.etcdConnectionTimeout,
-      // Use the longer timeout. If the flag is not given, its default may be shorter than the timeout that was configured for a large
+      // Use the flag's timeout or the cluster's saved timeout, whichever is longer. The flag's default may be too short for a large
       // database.
       snapshotMs: Math.max(options.etcdSnapshotTimeout, stored?.timeouts.snapshotMs ?? 0),
       defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
@@ -109,7 +109,10 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
-/** Opens the store for one read. It honours --store-as-of, because the cluster's recorded settings may have been forged after that time. */
+/**
+ * Opens the store for one read. With --store-as-of, the store is read as it was at that time, because the cluster's recorded settings may
+ * have been forged later.
+ */
 async function withStore<Result>(
   place: ClusterSpec['store'],
   options: AsOfOptions,
@@ -120,9 +123,9 @@ async function withStore<Result>(
 }
 
 /**
- * Reads the settings that are recorded in the repository. A forged record could name any file as the password, and any server to receive
- * it. A recorded login is therefore used only if the user has specified the server or its CA. If etcd needs a login that was dropped for
- * this reason, etcd's own error reports that.
+ * Reads the settings that are recorded in the repository. A forged record could name any local file as the password file, and send its
+ * content to any server. The recorded etcd login is therefore used only if the user has specified the server or its CA. If the login is
+ * ignored and etcd requires one, the user sees etcd's authentication error.
  */
 async function readRecordedSpec(
   place: ClusterSpec['store'],

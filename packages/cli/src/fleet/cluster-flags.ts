@@ -14,8 +14,8 @@ import { fieldWithDefault } from '../options/spec-fields.ts';
 const { etcdPassword: _, ...reachFlags } = etcdFlags;
 
 /**
- * Flags whose defaults for a fleet differ from those of `snapshot`. They equal the defaults of a clusters file, so that a cluster gets the
- * same settings whether it is added with flags or from a file.
+ * Flags that have different defaults for a fleet than for `snapshot`. The fleet's defaults match those of a clusters file, so a cluster
+ * gets the same settings whether it is added with flags or from a file.
  */
 const fleetFlags = {
   etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, ...fieldWithDefault('timeouts.connectMs') }),

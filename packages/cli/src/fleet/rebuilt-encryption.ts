@@ -4,9 +4,9 @@ import { say } from '../output/say.ts';
 import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.ts';
 
 /**
- * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. If the user has given public keys (`named`), the cluster
- * uses the given keys that are also in its saved configuration, or all given keys if none is. Without given keys, the saved recipients are
- * only compared with the recipients of the newest full snapshot.
+ * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. `named` holds the public keys that the user specified.
+ * The cluster uses those that also appear in its saved configuration. If none appears there, it uses all of `named`. If the user specified
+ * no keys, the saved recipients are compared with the recipients of the newest full snapshot, but not restricted.
  */
 export async function withCheckedRecipients(
   store: ObjectStore,
@@ -16,7 +16,7 @@ export async function withCheckedRecipients(
   const { cluster, spec } = stored;
   if (spec === undefined) return stored;
   const { recipients: listed = [], recipientsFile: path } = spec.encryption ?? {};
-  // Errors are ignored, because the file may exist only on the hosts of the services.
+  // A failure to read the recipients file is ignored, because the file may exist only on the hosts that run the fleet's services.
   const ofFile = (await readRecipients({ recipientsFile: path }).catch(() => undefined))?.texts ?? [];
   const recorded = [...listed, ...ofFile];
   const kept = named

@@ -67,7 +67,7 @@ export async function runApply(options: ApplyOptions): Promise<void> {
     else await applyFile(options, await read());
   } catch (error) {
     if (options.unattended && !options.check && !options.plan) {
-      // Recording the failure fails too if NATS is unreachable. That second error must not hide the first one.
+      // If NATS is unreachable, the failure cannot be recorded either. The error from recording must not hide the original error.
       await orError(() => recordApplyFailure(options, { file: options.config, message: describeMistakes(error) }));
     }
     throw error;
@@ -82,8 +82,8 @@ function describeMistakes(error: unknown): LocalizedText {
 }
 
 /**
- * Applies the file whenever NATS is empty, until a signal stops the process. The file is read again each time, because NATS may lose its
- * data months later.
+ * Applies the configuration file whenever NATS is empty, until a signal stops the process. The file is read again each time, because NATS
+ * may lose its data months after this process started.
  */
 async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>): Promise<void> {
   using cancel = cancelOnSignal();
@@ -102,7 +102,7 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
   const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
     const fleet = await read();
     const further = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
-    // This call gets no waiting time of its own. `keepFleet` already retries after a failure, and can be stopped between attempts.
+    // `wait: 0` turns off retries inside this call. `keepFleet` already retries after a failure, and can be stopped between attempts.
     await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
     say({
       en: 'NATS had no data for this fleet, so the file was applied.',
@@ -122,7 +122,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   };
   (await fleetWarnings(fleet)).forEach(warn);
   if (fleet.settings.notifications !== undefined) warn(NOTIFICATIONS_UNUSED);
-  // Each retry makes a new plan, which may repeat unfinished entries. They are collected here, so that each is printed only once.
+  // Each retry computes the list of changes again, so an unfinished change may be listed twice. This map ensures that each is printed once.
   const entries = new Map<string, PlanEntry>();
   let unregistered: string[] = [];
   const onPlan = (plan: ExplainedPlan): void => {

@@ -8,7 +8,7 @@ export interface Topic {
   readonly flags?: Flags;
 }
 
-/** The topics of `etcd-ops help TOPIC`. Their pages are in topics.ts, which loads all shared flags and is therefore loaded on demand. */
+/** The topics of `etcd-ops help TOPIC`. Their pages are in topics.ts. That module imports all shared flags, so it is loaded on demand. */
 export const TOPIC_SUMMARIES = {
   storage: {
     en: 'backup stores: a directory, S3, OSS, Azure or Google',

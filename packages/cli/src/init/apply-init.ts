@@ -32,7 +32,7 @@ interface Step extends LocalizedText {
   run(plan: InitPlan, context: InitContext): Promise<void>;
 }
 
-/** Returns whether this machine is a host, which backs up an etcd. The other role is a workstation, which only reads the backups. */
+/** Returns whether this machine has the role `host`, which means that it backs up an etcd. A `workstation` only reads the backups. */
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft, isLockedOut }: InitPlan): boolean =>
   isLockedOut !== true && draft.has('identityFile', 'identityCommand');
@@ -124,7 +124,7 @@ const STEPS: Record<InitStep, Step> = {
   'host-files': {
     en: 'Waiting for the control-plane files to be uploaded',
     zh: '正在等待控制平面的文件上传完成',
-    // Without the service, the step `backup` has already uploaded these files.
+    // If no service is started, the step `backup` has already uploaded the control-plane files.
     isDue: ({ draft, service }) => service?.isStarted === true && draft.has('sealedFiles'),
     run: awaitHostFiles,
   },
@@ -155,11 +155,11 @@ export function dueSteps(plan: InitPlan): InitStep[] {
  * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
  */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
-  // The proxy and CA variables are not replaced. Planning has already applied the daemon's values, and the copies of the CA files that the
-  // service will use do not exist yet.
+  // Leave the proxy and CA environment variables unchanged. They were already set to the daemon's values while `init` made its plan. The
+  // service will use copies of the CA files, but those copies do not exist yet.
   const isReplaced = (name: string): boolean => isConnectionVariable(name) && !isNetworkVariable(name);
   using _variables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
-  // The store is reopened, because the instance from planning still uses the credentials of this shell.
+  // Reopen the store. The client that was opened during planning still uses the credentials from the user's shell.
   await plan.store.close?.();
   plan.store = await openGivenStore(plan.storeSpec);
   for (const step of dueSteps(plan).map((name) => STEPS[name])) {

@@ -11,7 +11,7 @@ const TIMEOUT_MS = 120_000;
 
 /**
  * Waits until the daemon has uploaded the current control-plane files of this host (certificates, keys and manifests). `sealedFiles` is the
- * local encrypted archive of them. The store keeps one such archive per host with the newest full snapshot. A timestamp identifies the
+ * local encrypted archive of these files. The store keeps one archive per host next to the newest full snapshot. A timestamp identifies the
  * version of an archive.
  */
 export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal }: InitContext): Promise<void> {

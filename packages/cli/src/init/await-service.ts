@@ -87,8 +87,8 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
 }
 
 /**
- * Decides whether the failure that the service reports is persistent. A failed task is reported until its retry succeeds, which takes a
- * long time for a large snapshot. A failure therefore counts as persistent only after it has occurred again.
+ * Decides whether the failure that the service reports is persistent. The service keeps reporting a failed task until a retry succeeds, and
+ * a retry takes a long time for a large snapshot. A failure is therefore treated as persistent only if the task fails again.
  */
 export class LastingFailure {
   #firstMs: number | undefined;
@@ -102,8 +102,8 @@ export class LastingFailure {
 }
 
 function lastingMs(code: string): number {
-  // Allow more time for this error. A daemon that may be running on a cloned host waits for the original host to boot before it becomes
-  // active.
+  // Allow more time for this error. If the daemon suspects that its host is a clone, it gives the original host time to boot before it
+  // starts backing up.
   if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
   const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
   return LASTING_MS[isFinal ? 'final' : 'retriable'];

@@ -25,12 +25,12 @@ export interface ChosenCluster {
   etcd?: RunningEtcd;
   /** The configuration recorded in the bucket. A new cluster has none. */
   stored?: StoredConfiguration | undefined;
-  /** The name of the container in which that etcd runs. */
+  /** The name of the container in which the etcd to back up runs. */
   container?: string | undefined;
   isKubernetes?: boolean;
   /** The bucket has no record of the cluster. */
   isUnclaimed?: boolean;
-  /** Another host has claimed the cluster, but has not uploaded a backup yet. */
+  /** Another host has created the cluster's record in the bucket, but has not uploaded a backup yet. */
   lacksBackup?: boolean;
 }
 
@@ -95,7 +95,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   await refuseRehearsal(context, reached.store, { name, clusterId: etcd.clusterId });
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
-  // If this host claimed the cluster in an earlier run of `init`, that run is continued.
+  // If an earlier `init` on this host created the cluster's record in the bucket, continue that setup.
   const isOwn = String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
   if (isOwn && draft.earlier.has('standby')) return chosen;
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
@@ -152,8 +152,8 @@ async function checkBackupsMatch(
   );
   const newest = newestFullOf(await readInventory(store, name));
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
-  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster id. This check comes first, because
-  // the lost daemon still appears to be active for a few minutes afterwards.
+  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster ID. This must be checked before the
+  // daemon's activity, because the lost cluster's daemon still appears active for a few minutes after a recovery.
   const recovered = await readRecoveredIds();
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;

@@ -108,8 +108,8 @@ async function askWhich(
 /** Returns whether all containers are members of one etcd cluster, judging by their --initial-cluster. */
 function isOneCluster(containers: readonly EtcdContainer[]): boolean {
   const members = containers[0]?.initialCluster ?? '';
-  // Also compare the counts. Two copies of one Compose project have the same member list, but together they have more containers than the
-  // list has members.
+  // Also compare the number of containers with the number of members. Two copies of one Compose project have the same member list, but
+  // together they have more containers than the list has members.
   return members.split(',').length >= containers.length && containers.every((one) => one.initialCluster === members);
 }
 

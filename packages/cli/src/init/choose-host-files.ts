@@ -42,8 +42,8 @@ const QUESTION = {
 
 /**
  * Decides during `init` whether this host also backs up the certificates, keys and manifests of its Kubernetes control plane, and returns
- * their paths. They are backed up by default for a new cluster, and on a new host if the other hosts back them up. An existing installation
- * needs the user's confirmation.
+ * their paths. For a new cluster, these files are backed up by default. A new host of an existing cluster backs them up by default if the
+ * other hosts do. On a host that is already set up, the user must confirm.
  * @throws EtcdOpsError USAGE if the user requested these files, but they cannot be backed up.
  */
 export async function chooseHostFiles(

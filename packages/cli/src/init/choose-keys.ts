@@ -57,7 +57,8 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   const userKey = await identitiesOf({ identityFile: given.identityFile ?? [] });
   const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    // After a key rotation, this file still contains the old key, which must not be presented as the recovery key to keep.
+    // After a key rotation, the recovery key file still contains the old key. `init` must not tell the user to keep that key as the
+    // recovery key.
     const found = existsSync(path) ? await orError(() => Identities.fromFiles([path])) : undefined;
     if (found === undefined || isEtcdOpsError(found)) return undefined;
     const used = await readOwnRecipients(draft);
@@ -85,8 +86,9 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
 }
 
 /**
- * Obtains the keys and recipients of existing backups for this machine, and returns the secrets that the other hosts share. If those
- * secrets include the daemon's encryption key, the recovery key is only used to decrypt and authenticate them, and is not saved.
+ * Obtains the keys and recipients that this machine needs for existing backups. Returns the secrets that the other hosts have shared
+ * through the bucket. If those secrets include the daemon's encryption key, the recovery key is not saved on this machine. It is then used
+ * only to decrypt and authenticate the secrets.
  * @throws EtcdOpsError IDENTITY_MISSING if the key cannot decrypt the newest backup; USAGE if a host cannot determine the recipients.
  */
 export async function obtainKey(
@@ -99,8 +101,8 @@ export async function obtainKey(
   const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, cluster)));
   const recorded = encryption?.recipients ?? [];
   const local = await readOwnRecipients(draft);
-  // Returns an error if the keys cannot decrypt the backups. Before the first backup, they can only be compared with the recorded
-  // recipients.
+  // Returns an error if the keys cannot decrypt the backups. If there is no backup yet, the keys are compared with the recipients that are
+  // recorded in the bucket.
   const checkKey = async (identities: Identities | undefined, accepted?: readonly string[]) => {
     if (!lacksBackup) return await findDecryptionError(store, cluster, identities, accepted);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
@@ -119,8 +121,8 @@ export async function obtainKey(
 
   adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  // The newest backup may come from a host that could not verify this host's key, and so did not encrypt to it. That backup is accepted if
-  // it is encrypted to the same recovery key.
+  // Another host may have written the newest backup without encrypting it to this host's key, because it could not verify that key. Accept
+  // the backup if it is encrypted to the recovery key that this host uses.
   const ownError =
     own &&
     (await checkKey(
@@ -172,8 +174,8 @@ export async function obtainKey(
 }
 
 /**
- * Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host could not verify this host's
- * key, and so did not encrypt to it.
+ * Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host wrote the backup and left this
+ * host's key out of the recipients, because it could not verify the key.
  */
 export async function warnIfLockedOut(
   { draft, warnings }: InitContext,
@@ -204,8 +206,8 @@ function warnOfMissingKey({ warnings }: InitContext): void {
 }
 
 /**
- * Returns the earlier encryption settings of a repository in which a misconfigured daemon has turned encryption off. A new host uses them,
- * so that it still encrypts.
+ * Returns the encryption settings that a repository had before a misconfigured daemon turned encryption off. A new host uses these
+ * settings, so that its backups are still encrypted.
  */
 async function readDroppedEncryption(
   { given, draft }: InitContext,

@@ -17,8 +17,8 @@ import { takeCredentials, textOf } from './shell-credentials.ts';
 
 /**
  * Completes the settings of the off-site store. Its address comes from a flag, from the existing configuration file, or from the
- * authenticated secrets of the other hosts. The destinations in `cluster.json` could be forged, so they are only used to detect that an
- * address is missing.
+ * authenticated secrets of the other hosts. `cluster.json` also lists copy destinations, but that file could be forged. It is used only to
+ * detect that this host is missing an off-site address.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function chooseOffsite(
@@ -126,7 +126,7 @@ async function chooseConnection(
   return draft.has('offsiteCredentialsFile');
 }
 
-/** Returns whether both stores have used the same access key so far. In that case the key is rotated for both. */
+/** Returns whether the primary and off-site stores have used the same access key so far. If so, a new key replaces it for both stores. */
 function hadSameKeys({ earlier }: SettingsDraft): boolean {
   const [first, second] = ['store', 'offsite'].map((of) => textOf(earlier.get(`${of}CredentialsFile`)?.[0] ?? ''));
   return first !== '' && first === second;

@@ -112,8 +112,8 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
 }
 
 /**
- * Validates the URLs early. Later checks read them from temporary files, and an error that names such a file would mean nothing to the
- * user.
+ * Validates the notification URLs before they are written to files. Later checks read the URLs from temporary files, whose paths would mean
+ * nothing to the user in an error message.
  */
 function checkUnsavedUrls(draft: SettingsDraft): void {
   for (const key of ['notifyUrl', 'heartbeatUrl'] as const) {

@@ -40,8 +40,8 @@ export async function chooseRecipients(
   } else if (!draft.has('encryptionRecipientsFile')) {
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
     const lockedOut = missing.filter((one) => !held.includes(one));
-    // If the shared secrets are not authenticated (they have no MAC), the list `confirmed` does not include the first host's key. That host
-    // must still keep its key.
+    // If the secrets that the hosts share are not authenticated (they have no MAC), `confirmed` omits the key of the host that was set up
+    // first. That host must be allowed to keep its key anyway.
     const isOutdated = (options.isAuthentic === true ? missing : lockedOut).length > 0;
     if (isOutdated && given.overwrite) recipients = [...confirmed];
     else if (lockedOut.length > 0) throw lacksRecipients(lockedOut);
@@ -59,8 +59,8 @@ function noRecipient(cluster: string): EtcdOpsError {
 }
 
 /**
- * Returns the error for a host that would not encrypt to all recipients of the active host. After a failover, the recovery key might then
- * not decrypt this host's backups.
+ * Returns the error for a host that is missing some of the active host's encryption recipients. If this host took over after a failover,
+ * the recovery key might be unable to decrypt its backups.
  */
 function lacksRecipients(missing: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('USAGE', {

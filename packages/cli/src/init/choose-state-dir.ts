@@ -30,8 +30,9 @@ interface StatePlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Plans a state directory on this machine. For a local store, the default state directory is inside the store, where it would expose etcd's
- * data in plain text and be shared between hosts. Returns that default directory if this host's state has to be moved out of it.
+ * Chooses a state directory on this machine. With a local store, the default state directory is inside the store. There it would expose
+ * etcd's data in plain text, and several hosts would share it. Returns the default directory if this host's state has to be moved out of
+ * it.
  */
 export async function chooseStateDir(
   { draft, environment }: InitContext,
@@ -49,8 +50,8 @@ export async function chooseStateDir(
   const options = await draft.options();
   const ofUser = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
   if (storeSpec.provider !== 'Local') {
-    // For a remote store, the default state directory depends on the working directory. Only the service has a fixed working directory, so
-    // without the service the path is saved.
+    // With a remote store, the default state directory depends on the working directory. Only the systemd service has a fixed working
+    // directory, so the state directory is saved explicitly if there is no service.
     if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, ofUser));
     return undefined;
   }

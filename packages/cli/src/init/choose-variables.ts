@@ -15,9 +15,9 @@ const SWITCHES = [
 ];
 
 /**
- * Adds the environment variables of this shell that the daemon needs to the planned settings. They may be the user's personal settings, so
- * they are treated like credentials. They are not added to an existing service if the same run of `init` changes other settings, and a
- * saved value is replaced only with --overwrite.
+ * Adds the shell's environment variables that the daemon needs to the settings that `init` will save. The values may be personal to the
+ * user, so they are treated like credentials. They are not added to an existing service if this run of `init` also changes other settings.
+ * A saved value is replaced only with --overwrite.
  */
 export function chooseVariables(context: InitContext): void {
   const { given, draft, environment, unitEnvironment = {} } = context;
@@ -62,8 +62,8 @@ export function chooseRegionVariables(context: InitContext, stores: readonly (St
 }
 
 /**
- * Returns the other settings that this run of `init` changes. The list is empty at the first setup of the service, because there are no
- * earlier settings to protect.
+ * Returns the settings, other than environment variables, that this run of `init` changes. The list is empty when the service is set up for
+ * the first time, because there are no earlier settings to protect.
  */
 function findOtherChanges(context: InitContext): string[] {
   return context.unitEnvironment?.['ETCD_OPS_CONFIG'] ? findUnrelatedChanges(context, 'store') : [];

@@ -18,14 +18,17 @@ import type { InitPlan } from './plan-init.ts';
 import { parseSettings } from './settings-draft.ts';
 import { withSharedSecrets } from './shared-secrets.ts';
 
-/** In a store without conditional puts, the time to wait for a competing host's write before the record is read back. */
+/**
+ * How long to wait before reading the cluster's record back, so that a competing host's write can finish. It applies to stores without
+ * conditional puts.
+ */
 const SETTLE_MS = 3_000;
 
 type RecordPlan = Pick<InitPlan, 'store' | 'storeSpec' | 'name'> & {
   service?: { uid: number; gid: number } | undefined;
 };
 
-/** Another host has claimed the cluster since the plan was made. */
+/** Another host created the cluster's record in the bucket after this run of `init` had planned to create it. */
 export class ClaimLost extends EtcdOpsError {
   constructor(cluster: string) {
     super('REPOSITORY_IN_USE', {

@@ -35,8 +35,8 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 
 /**
  * Prevents a recovery drill from writing to production's off-site copy, whether the drill uses that copy as its primary or its off-site
- * store. If this host replaces production, it must write copy receipts (records of the last copy) to take over the off-site copy. Returns
- * those receipts, keyed by their object keys in the primary store.
+ * store. A host that really replaces production takes over the off-site copy by writing copy receipts, which record the most recent copy
+ * operation. Returns the receipts to write, as a map from object key in the primary store to receipt.
  * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
@@ -71,8 +71,8 @@ export async function planTakeover(
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
   } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
   if (!followsOther(found, ownHost)) {
-    // A matching receipt does not prove that this is production's primary store. A duplicate of that store has the same receipt until
-    // production makes its next copy.
+    // The receipt, which records the most recent off-site copy, may match even if this is not production's primary store. A duplicate of
+    // production's store holds an identical receipt until production copies again.
     const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {

@@ -21,7 +21,7 @@ export const LAUNCHER_VARIABLES =
 /** The environment variables that a platform such as Kubernetes sets for all processes, instead of an access key. */
 const OF_PLATFORM = /_TOKEN_(?:FILE|CREDENTIALS)$|^AWS_CONTAINER_/;
 
-/** Returns whether an environment variable contains the address of a store. `init` saves such an address as a setting of that store. */
+/** Returns whether an environment variable contains the address of a store. `init` saves the address as a setting of that store. */
 export function isEndpointVariable(name: string): boolean {
   return /^(?:AWS_ENDPOINT_URL(?:_S3)?|OSS_ENDPOINT|AZURE_STORAGE_SERVICE_ENDPOINT)$/.test(name);
 }
@@ -44,7 +44,7 @@ export function daemonEnvironment(
 ): Environment {
   if (service !== undefined) return plannedEnvironment(context);
   const { draft, environment } = context;
-  // Without saved credentials, the primary store depends on each command's environment variables. The printed plan says so.
+  // If no credentials are saved, each command reads the primary store's credentials from its environment. `init` tells the user about this.
   const usesShellKeys =
     etcd === undefined || (storeSpec.provider !== 'Local' && credentialsPath(draft, 'store') === undefined);
   const isLeftOut = (name: string): boolean =>
@@ -64,8 +64,8 @@ export function warnOfUnsavedVariables({ draft, warnings }: InitContext): void {
 }
 
 /**
- * Explains a failure that does not occur in the user's shell, because the shell has files or environment variables that the service does
- * not.
+ * Explains why the service fails although the same operation works in the user's shell. The shell has files or environment variables that
+ * the service does not have.
  */
 export function describeShellOnly(context: InitContext): LocalizedText {
   const { draft, environment } = context;

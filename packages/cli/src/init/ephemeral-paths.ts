@@ -16,8 +16,9 @@ const EPHEMERAL_VOLUME = /\/[0-9a-f]{64}\/_data(?:\/|$)|\/kubernetes\.io~empty-d
 const SUGGESTED_FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
 
 /**
- * When `init` runs in a container, checks whether keys or local backups would be written to paths that are deleted with the container. In
- * the etcd-ops image, it throws if a new recovery key or its backups would be lost as soon as `init` exits. Otherwise it warns.
+ * When `init` runs in a container, checks whether keys or local backups would be written to paths that are deleted with the container. The
+ * function throws if it runs in the etcd-ops image, and a new recovery key or the backups would be lost as soon as `init` exits. In all
+ * other cases it only warns.
  * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(
@@ -60,7 +61,8 @@ function isContainerMainProcess(environment: InitContext['environment']): boolea
 }
 
 /**
- * Parses mountinfo, and sorts the deepest mounts last. A line is `id parent device root point options... - type ...`, with spaces in octal.
+ * Parses Linux's mountinfo file, and sorts the mounts so that the most deeply nested come last. Each line has the form `id parent device
+ * root point options... - type ...`. Spaces in paths are escaped in octal.
  */
 function parseMounts(text: string, isImage: boolean): { point: string; isEphemeral: boolean }[] {
   const mounts = [...text.matchAll(/^\S+ \S+ \S+ (\S+) (\S+) .*? - (\S+)/gm)].map(([, root, point, type]) => ({

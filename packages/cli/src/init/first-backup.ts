@@ -2,7 +2,7 @@ import { pollUntil, readClusterRecord, readRepositoryNames, type ObjectStore } f
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
-/** How long other hosts wait for the first backup of the host that has claimed the cluster. */
+/** How long a host waits for the cluster's first backup, which is taken by the host that created the cluster's record. */
 const FIRST_BACKUP_MS = 180_000;
 const POLL_MS = 2_000;
 

@@ -18,8 +18,8 @@ const KEYS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile'
 
 /**
  * Removes the previous cluster's settings when a host gets a different cluster name, for example on a clone of a production host. Settings
- * that are passed again as flags are kept. The keys are also kept if the new name already has backups, because they may decrypt those
- * backups.
+ * that are passed again as flags are kept. If backups already exist under the new name, the encryption keys are kept too, because they may
+ * be needed to decrypt those backups.
  */
 export function leaveFormerCluster(
   { given, draft, warnings }: Pick<InitContext, 'given' | 'draft' | 'warnings'>,

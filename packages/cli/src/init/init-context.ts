@@ -10,7 +10,10 @@ export interface InitContext {
   /** All commands, because the configuration file may also have settings for commands other than `init`. */
   commands: readonly Command[];
   environment: Readonly<Record<string, string | undefined>>;
-  /** The environment variables in the service's snapshot.env. `environment` includes them, but the shell's values take precedence there. */
+  /**
+   * The environment variables in the service's snapshot.env. They are also merged into `environment`, where the shell's values override
+   * them.
+   */
   serviceVariables?: Readonly<Record<string, string>> | undefined;
   /** All environment variables that systemd gives the service before this run. It is empty if there is no service. */
   unitEnvironment?: Readonly<Record<string, string>>;

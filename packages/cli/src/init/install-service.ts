@@ -21,7 +21,10 @@ const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
 const HEADING =
   '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
 const USER = 'etcd-ops';
-/** The service's user does not exist yet during planning. File access is tested as the user `nobody`, who has the same permissions. */
+/**
+ * The service's user does not exist yet during planning. File access is tested as `nobody`, which has the permissions that the service's
+ * user will have.
+ */
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
 /**
@@ -83,9 +86,9 @@ function findUnits(config: string): string | LocalizedText {
 }
 
 /**
- * Adapts a packaged unit so that `env` starts the launcher. Under SELinux, Node cannot run in systemd's domain, and a service leaves that
- * domain only by executing a file that is labelled as a program. npm's directories are labelled as libraries, and an unpacked archive can
- * have any label.
+ * Adapts a packaged systemd unit so that it starts the etcd-ops launcher through `env`. Under SELinux, Node cannot run in systemd's domain.
+ * A service leaves that domain only by executing a file that is labelled as a program, which `env` is. The launcher may not be: npm's
+ * directories are labelled as libraries, and an unpacked archive can have any label.
  */
 export function unitToInstall(packaged: string): string {
   return HEADING + packaged.replace(/^ExecStart=(?=etcd-ops )/m, 'SyslogIdentifier=etcd-ops\nExecStart=/usr/bin/env ');
@@ -97,7 +100,7 @@ export async function installService(unitSource: string): Promise<Pick<PackagedS
     const home = ['--no-create-home', '--home-dir', SERVICE_FOLDERS.state];
     runProgram('useradd', '--system', '--user-group', ...home, '--shell', '/usr/sbin/nologin', USER);
   }
-  // The main unit sorts last, so the service counts as installed only when all units are there.
+  // The main unit sorts last by name, so it is installed last. The service is therefore detected as installed only when all units exist.
   for (const name of readdirSync(unitSource)
     .filter((one) => UNIT_NAMES.test(one))
     .toSorted()) {

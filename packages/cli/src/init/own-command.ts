@@ -36,15 +36,15 @@ export async function runOwnCommand(words: readonly string[], plan: InitPlan, co
   using _ = addAbortListener(signal, () => child.kill());
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (child.exitCode === 0) return;
-  // The advice names TMPDIR instead of --temp-dir, because the user will run `init` again, and `init` has no such flag. The service's user
-  // needs write access to that directory.
+  // The advice names TMPDIR instead of --temp-dir, because the user will run `init` again, and `init` does not accept --temp-dir. The
+  // service's user needs write access to the temporary directory.
   const variable = service === undefined ? 'TMPDIR' : 'TMPDIR (chmod 1777)';
   throw new CommandFailure(output + errors.replaceAll('--temp-dir', variable), child.exitCode ?? 1);
 }
 
 /**
- * Returns the child's environment. The child does not start through the launcher script, which normally locates nats-server. It may also
- * start before systemd has created the service's cache directory.
+ * Returns the environment of the child process. The child is not started through the launcher script, which normally locates nats-server.
+ * The child may also start before systemd has created the service's cache directory.
  */
 async function environmentAsService(uid: number, shell: InitContext['environment']): Promise<NodeJS.ProcessEnv> {
   const { XDG_CACHE_HOME: _, NODE_COMPILE_CACHE: __, ...ofUnit } = readUnitEnvironment();

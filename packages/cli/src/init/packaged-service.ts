@@ -29,7 +29,7 @@ export interface PackagedService {
   gid: number;
   /** The environment variables in snapshot.env. */
   variables: Record<string, string>;
-  /** The settings that the user has made in those variables. `init` moves them into the configuration file. */
+  /** The settings that the user has made in snapshot.env. `init` moves them into the configuration file. */
   settings: SettingTexts;
   /** The directory of the unit files, if they still have to be installed. */
   unitSource?: string;

@@ -42,7 +42,10 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   /** The existing state directory inside the backup directory, if it has to be moved out. */
   earlierStateDir?: string | undefined;
   offsite?: DestinationSpec | undefined;
-  /** The copy receipts that this host writes to take over an off-site copy, by their object keys in the primary store. */
+  /**
+   * The receipts that this host writes to take over an off-site copy. A receipt records the most recent copy operation. The map's keys are
+   * object keys in the primary store.
+   */
   takeover?: ReadonlyMap<string, CopyReceipt>;
   recoveryKey?: RecoveryKey | undefined;
   /** The systemd service to configure, and the files that are copied so that it can read them. */
@@ -99,7 +102,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
     localBucket: reached.storeSpec.provider === 'Local' ? draft.get('bucket') : undefined,
   });
-  // An existing file with `standby` shows that this host was set up before. It keeps its schedule.
+  // `init` writes the setting `standby` on every host. If the existing file has it, this host was set up before and keeps its schedule.
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await warnOfV2Keys(context);
   await chooseReceiver(context, reached.store, chosen, secrets);
@@ -127,7 +130,10 @@ export async function planInit(context: InitContext, installed: PackagedService 
   return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 }
 
-/** Sets schedules and retention: the recommended preset for a new cluster, or else what the other hosts have recorded in the bucket. */
+/**
+ * Sets schedules and retention. A new cluster gets the recommended preset. An existing cluster gets the settings that its other hosts have
+ * recorded in the bucket.
+ */
 async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCluster): Promise<void> {
   draft.set('standby', 'true');
   if (stored === undefined) return draft.setDefault('preset', 'recommended');

@@ -30,8 +30,8 @@ export async function planMove(
   if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
 
   const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
-  // Keep the old state directory, although the default would change with the bucket. While the new bucket is empty, only the daemon's state
-  // records the current timeline.
+  // Keep the old state directory, although its default path would change with the bucket. While the new bucket is empty, only the state
+  // directory records which backup history (timeline) the daemon is writing.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
   const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
   if (running !== undefined) {
@@ -55,7 +55,8 @@ export async function planMove(
 }
 
 /**
- * Returns the connection flags for `copy`: --config if the saved connection works for both stores, and otherwise the flags of each store.
+ * Returns the connection flags for the suggested `copy` command. If the saved connection works for both the old and the new store, this is
+ * just --config. Otherwise each store gets separate flags.
  */
 function reachingFlags(draft: SettingsDraft): string[] {
   const { values, path } = draft;

@@ -22,7 +22,9 @@ export interface ReachedStore {
   store: ObjectStore;
   storeSpec: StoreSpec;
   clusters: StoredConfiguration[];
-  /** The "access denied" error, if the bucket has folders but none may be read. It is then unknown whether there are backups. */
+  /**
+   * The "access denied" error, if the bucket has folders but access to all of them is denied. It is then unknown whether there are backups.
+   */
   denial?: EtcdOpsError | undefined;
 }
 
@@ -105,7 +107,8 @@ function explainRefusal(
 /** Adopts the server-side encryption setting of the other hosts, because the bucket's policy may reject every write without it. */
 export async function adoptSse({ draft }: InitContext, reached: ReachedStore, recorded?: StoreSpec): Promise<void> {
   if (recorded === undefined || recorded.provider === 'Local' || recorded.sse === undefined) return;
-  // If this store is a copy, its record describes the source store. The recorded encryption setting then does not apply.
+  // If this store is a copy of another store, the recorded settings describe the original. Their server-side encryption does not apply
+  // here.
   const { provider, bucket } = reached.storeSpec;
   if (draft.has('storeSse') || recorded.provider !== provider || recorded.bucket !== bucket) return;
   draft.set('storeSse', recorded.sse.mode);
@@ -126,8 +129,8 @@ function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironme
 }
 
 /**
- * Saves the credentials of this shell's AWS_PROFILE. The daemon does not have that variable, and would use another profile of the same
- * file.
+ * Saves the credentials of the AWS profile that AWS_PROFILE selects in this shell. The daemon does not have that variable, so it would
+ * otherwise use a different profile from the credentials file.
  */
 async function keepSelectedProfile({ given, draft, environment }: InitContext): Promise<void> {
   const file = environment['AWS_PROFILE'] && given.storeCredentialsFile;

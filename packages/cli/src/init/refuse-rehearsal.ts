@@ -20,14 +20,19 @@ import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
 const POLL_MS = 2_000;
-/** The factor by which a busy host may be late in renewing its record, before the host is considered lost. */
+/**
+ * A daemon regularly renews its record in the repository. A busy host may take this many times the usual interval before it is considered
+ * lost.
+ */
 const LATE_RENEWAL = 1.5;
-/** The time for a replacement daemon to show up: a minute to start, plus the wait before its first write. */
+/**
+ * How long a replacement daemon needs to appear in the repository: a minute to start, plus the time that it waits before its first write.
+ */
 const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
- * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd still runs, and the original daemon keeps recording in
- * the repository that this etcd responds.
+ * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd is still running, so the original daemon keeps
+ * reporting in the repository that its etcd responds.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER for a drill, before this host has sent a notification or written anything.
  */
 export async function refuseRehearsal(
@@ -70,15 +75,15 @@ export async function refuseRehearsal(
       );
     };
     const renewed = (await pollUntil(findRenewal, { everyMs: POLL_MS, timeoutMs, clock, signal }))?.record;
-    // If a daemon kept running during a real recovery, its record names the new etcd by now. A record that names another etcd therefore
-    // means a drill.
+    // A daemon that keeps running during a real recovery updates its record in the repository to name the recovered etcd. If the record
+    // still names a different etcd, this is a drill.
     if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRuns(name, renewed.host);
   }
 }
 
 /**
- * Returns the maximum age of a daemon's record while its cluster still runs. By that age, the daemon or its replacement must have written a
- * new record.
+ * Returns how old a daemon's record in the repository can be if its cluster is still running. Within that time, the daemon or its
+ * replacement must write a new record.
  */
 function longestSilenceMs(
   record: WriterRecord,
@@ -86,8 +91,8 @@ function longestSilenceMs(
 ): number {
   const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
   const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
-  // There are two cases in which no replacement daemon is expected. An older record already has a replacement, and this host's stopped
-  // daemon is being replaced by `init`.
+  // No replacement daemon is expected in two cases. If the record is not the newest, its daemon has already been replaced. If the record
+  // belongs to this host's stopped daemon, `init` itself is replacing that daemon.
   if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;
   if (record.state !== 'ended') return Math.max(lateMs, dueMs + SUCCESSOR_MS);
   return isPossibleOriginal(record) ? SUCCESSOR_MS : 0;

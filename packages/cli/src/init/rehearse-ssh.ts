@@ -67,8 +67,8 @@ export async function rehearseSsh(
 }
 
 /**
- * Prompts for SSH hosts and runs a recovery drill on them. A failure does not stop the setup, because the hosts may be lost after a
- * disaster.
+ * Prompts for SSH hosts and runs a recovery drill on them. A failed drill does not stop the setup, because the user may be running `init`
+ * after a disaster that destroyed those hosts.
  */
 async function askAndRehearse(
   { ask }: InitContext,

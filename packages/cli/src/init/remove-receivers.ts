@@ -11,7 +11,7 @@ export function removesReceiver(given: InitOptions, flag: keyof typeof RECEIVER_
   return given[flag] === 'none';
 }
 
-/** Takes the receivers that the user has set to `none` out of the draft, and returns the keys of their settings. */
+/** Removes the alert receivers that the user has set to `none` from the draft configuration. Returns the keys of the removed settings. */
 export function removeReceivers({ given, draft }: InitContext): string[] {
   const keys = (['notifyUrl', 'heartbeatUrl'] as const)
     .filter((flag) => removesReceiver(given, flag))

@@ -250,7 +250,7 @@ export function renderOutcome(
       ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
-    // These warnings are repeated, so that the success message is not read as confirming a change that was not saved.
+    // Repeat the warnings about values that were not saved. Otherwise the success message could suggest that they were saved.
     ...draft.notTaken.map((note) => renderWarning(note[language], language)),
   ]
     .filter((paragraph) => paragraph !== false)

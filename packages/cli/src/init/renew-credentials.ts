@@ -1,9 +1,9 @@
 /**
- * When `init` runs again, its shell may have different credentials than the saved ones. They can be a rotated access key, but they can also
- * be the user's personal credentials that happen to be set. They therefore replace the saved credentials only with the user's confirmation,
- * and only if they have the same read and write access to the store. --overwrite alone is not always a confirmation, because any change of
- * a setting needs that flag. It confirms new credentials only if the command changes nothing else, or changes the store itself. Otherwise
- * `init` continues with the saved credentials, and prints the reason.
+ * When `init` runs again, the shell may have credentials that differ from the saved ones. The shell's credentials may be a rotated access
+ * key, or just the user's personal credentials. They therefore replace the saved credentials only if the user confirms, and only if they
+ * give equal read and write access to the store. --overwrite is not always enough to confirm, because every change of a setting needs that
+ * flag. The flag confirms new credentials only if the command changes no other setting, or switches to a different store. Without
+ * confirmation, `init` continues with the saved credentials, and prints the reason.
  */
 import { resolve } from 'node:path';
 import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
@@ -70,8 +70,8 @@ export async function mayAddCredentials(context: InitContext, found: StoreEnviro
 }
 
 /**
- * Adds a note for each saved server setting that differs in the shell, because environment variables never replace saved values. Returns
- * whether the shell specifies a different server.
+ * Compares the saved server settings with the shell's environment variables, and adds a note for each difference. The note is needed
+ * because environment variables never replace saved values. Returns whether the shell specifies a different server.
  */
 function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found: StoreEnvironment): boolean {
   const isCaCopied = draft.get('storeCacert') === draft.secretPath('storeCacert');
@@ -161,8 +161,8 @@ async function tryCredentials(
 }
 
 /**
- * Returns the flags that change anything other than this store's credentials. If the store itself changes, it needs new credentials anyway,
- * so the list is empty.
+ * Returns the flags that change anything other than this store's credentials. Returns an empty list if the command switches to a different
+ * store, because that store needs new credentials anyway.
  */
 export function findUnrelatedChanges(context: InitContext, of: StorePrefix): string[] {
   const changes = findRequestedChanges(context);

@@ -20,8 +20,9 @@ const KEYS_REPLACED = 2;
 
 /**
  * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and the daemon's encryption key. Both are
- * replaced, because the old recovery key can decrypt the copy of the old daemon key in the bucket. The new daemon key is derived from the
- * new recovery key, so all hosts compute the same key. They can be rotated in any order, and need not trust the bucket.
+ * replaced, because the bucket holds a copy of the old daemon key that the old recovery key can decrypt. Each host derives the new daemon
+ * key from the new recovery key, so all hosts get an identical key. The hosts can therefore rotate their keys in any order, and need not
+ * trust the bucket.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(
@@ -77,7 +78,7 @@ export async function rotateKeys(
       zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
     });
   }
-  // A host that had no key must keep the earlier keys that another host has shared, so it reads them from the bucket.
+  // If this host had no private key, read the keys that another host has shared through the bucket. Those earlier keys must be kept.
   const secrets = draft.has('identityFile')
     ? undefined
     : await openHostSecrets(await readClusterRecord(store, name), { cluster: name, key: recoveryKey });

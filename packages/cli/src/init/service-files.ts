@@ -7,8 +7,8 @@ import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
- * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, so a file in these
- * paths could be replaced later. Such files are therefore copied once and never refreshed.
+ * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, and could replace a
+ * file later. The service therefore gets a one-time copy of a file in these paths, and the copy is never refreshed.
  */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
@@ -36,14 +36,14 @@ export function planCopies(
     !HIDDEN.test(path) &&
     !HIDDEN.test(realpathSync(path)) &&
     spawnSync('test', ['-r', path], { uid: user.uid, gid: user.gid }).status === 0;
-  // A TLS certificate and its key are copied together. Otherwise a renewed certificate would not match the old copy of its key.
+  // A TLS certificate and its key are always copied together. Otherwise, after a renewal, the new certificate would not match the old key.
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
     (path) => path !== undefined && !isReadable(path),
   );
   /** Returns the path of the copy, if a copy is needed. */
   const planCopy = (key: string, path: string): string | undefined => {
     if (path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) return undefined;
-    // For a single file, the list has one empty name, so that `join(path, name)` is the file itself.
+    // If `path` is a file and not a directory, `names` is one empty string, so that `join(path, name)` is the file itself.
     const names = statSync(path).isDirectory()
       ? readdirSync(path).filter((name) => statSync(join(path, name), { throwIfNoEntry: false })?.isFile())
       : [''];

@@ -30,8 +30,8 @@ export function locateIdentityCommand(
 }
 
 /**
- * Rejects directories and programs that systemd's sandbox hides from the service. They cannot be copied, and the checks of `init` would not
- * notice the problem, because they run outside the sandbox.
+ * Rejects directories and programs that systemd's sandbox hides from the service. Unlike single files, they cannot be copied for the
+ * service. The other checks of `init` run outside the sandbox, so they would not notice the problem.
  * @throws EtcdOpsError USAGE
  */
 export function refuseHiddenPaths(

@@ -52,7 +52,7 @@ export class SettingsDraft {
     return copy;
   }
 
-  /** Returns a draft with only the earlier settings. */
+  /** Returns a draft that has only the settings from before this run of `init`. */
   withoutChanges(): SettingsDraft {
     return new SettingsDraft(this.path, this.earlier, this.#scratch);
   }
@@ -102,13 +102,13 @@ export class SettingsDraft {
     return path && (this.secrets.get(path) ?? decodeLines(readFileSync(path)));
   }
 
-  /** Returns the names of the earlier settings and secrets that would be lost. */
+  /** Returns the names of the existing settings and secrets that saving this draft would overwrite or remove. */
   replaced(): string[] {
     const isRewritten = (path: string): boolean =>
       this.secrets.has(path) && existsSync(path) && !this.secrets.get(path)!.startsWith(readFileSync(path, 'utf8'));
     const changed = [...this.earlier].filter(([key, texts]) => String(this.values.get(key)) !== String(texts));
-    // A rewritten key file loses nothing, so it is not reported. Keys are only added to it, and its comments are generated from the
-    // recipients.
+    // The key file is not reported, because rewriting it loses nothing. Keys are never removed from the file, and its comments are
+    // generated from the encryption recipients.
     const rewritten = [...this.values].filter(([key, texts]) => key !== 'identityFile' && texts.some(isRewritten));
     return [...new Set([...changed, ...rewritten].map(([key]) => flagName(key)))];
   }

@@ -43,8 +43,8 @@ const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] =
   },
 ];
 /**
- * The comment on the `snapshot` section. Settings that belong to none of the paragraphs above go into that section, because some of them
- * have a different meaning for other commands.
+ * The comment above the `snapshot` section of the file. That section holds the settings that fit none of the `PARAGRAPHS`. They are kept
+ * out of the top level because some of them have a different meaning for other commands.
  */
 const DAEMON_COMMENT = {
   en: 'Settings of the daemon. If `standby` is set, this daemon waits while the daemon on another host is active.',

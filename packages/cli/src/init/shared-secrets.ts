@@ -104,8 +104,8 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
   if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
-  // Secrets without a MAC may have been written by version 0.6. They are not replaced if they are encrypted to a recipient that this host
-  // could not verify, because that recipient may be the recovery key.
+  // Version 0.6 wrote the shared secrets without a MAC. Do not replace these secrets if one of their recipients is a key that this host
+  // could not verify, because that key may be the recovery key.
   const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({

@@ -5,7 +5,8 @@ import { decodeLines, tryParseJson, type StoreEnvironment } from '@etcd-ops/core
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 
 /**
- * The fields that `init` copies from environment variables. Other fields, such as the SSE-C key, would be lost if their file were replaced.
+ * The credential fields that `init` copies from environment variables. A credentials file may also have other fields, such as the SSE-C
+ * key, which would be lost if `init` replaced the file.
  */
 const COPIED_FIELD =
   /^(?:accessKey(?:ID|Secret)|secretAccessKey|storage(?:Account|Key)|sasToken|connectionString|tenantID|clientID)$/;

@@ -19,8 +19,8 @@ import { renderSettings } from './settings-file.ts';
 
 /**
  * Writes the files that `init` has planned. The recovery key is written first and the settings last, so that no backup is ever encrypted to
- * a key that was not saved. In between, a new cluster's record is created in the bucket. If another host creates that record first, this
- * host has not written any settings yet.
+ * a key that was not saved. Between these two writes, a new cluster's record is created in the bucket. If another host turns out to have
+ * created the record already, this host therefore has no settings to undo.
  * @throws ClaimLost; EtcdOpsError DISK_FAILED, or an error of the store.
  */
 export async function writeFiles(plan: InitPlan, context: InitContext): Promise<void> {
@@ -102,7 +102,7 @@ async function writeSettings({ draft, service }: InitPlan, { commands }: InitCon
     await makeDirectories(dirname(draft.originalLink(copy)), 0o700);
     await symlink(original, draft.originalLink(copy));
   }
-  // An earlier run may have written some of these files for a workstation, without access for the service's group.
+  // An earlier `init` may have set this machine up as a workstation. The files from that run are not readable by the service's group.
   const named = [...draft.values.values()]
     .flat()
     .filter((path) => dirname(path) === draft.secretsFolder && !path.endsWith('.d'));

@@ -40,7 +40,7 @@ async function inspectLog(path: string, { signal }: InspectContext): Promise<Ins
 
 function describe({ state, store, wal, snapshot, damages }: InspectedMember, dataDir: string): Inspection {
   requireStoppedDataDir(state, dataDir);
-  // Each part of the directory reports its own damage. Only inconsistencies between the parts are added here.
+  // Damage within one part of the data directory is reported with that part. Only inconsistencies between the parts are added here.
   const contradictions =
     state.kind === 'broken' && !damages.some(({ code }) => code === state.damage)
       ? [new EtcdOpsError('DATA_DIR_BROKEN', { message: `${dataDir}: ${state.reason}` })]
@@ -63,7 +63,7 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
       ...(snapshot === undefined ? {} : { raftSnapshot: snapFacts(snapshot) }),
     },
     warnings: distinctWarnings([
-      // The warnings of the WAL itself already report an incomplete last record.
+      // Omit the warning about an incomplete final WAL record, because the inspection of the WAL already reports it.
       ...(state.kind === 'healthy' ? state.warnings.filter(({ id }) => id !== 'logEndTorn') : []),
       ...(store === undefined ? [] : storeWarnings(store)),
       ...(wal === undefined ? [] : walWarnings(wal)),

@@ -44,7 +44,7 @@ const KINDS = {
   document: 'document',
 } as const;
 
-/** Decoders of small documents next to the snapshots, by the `kind` in the document. */
+/** Decoders for the small JSON documents that are stored next to the snapshots. The key is the document's `kind` field. */
 const RECORDS = {
   proof: decodeProofRecord,
   witness: decodeWitness,

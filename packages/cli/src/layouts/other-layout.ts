@@ -76,8 +76,9 @@ export function otherLayoutLine({ layout, fulls, deltas, fromTime, toTime, comma
 }
 
 /**
- * Runs `work`. If it fails because the etcd-ops backups do not contain the requested revision or time, and another tool has backups of the
- * cluster in the same store, the command that restores those backups is added to the error's remedy.
+ * Runs `work`, which may fail because the etcd-ops backups do not contain the requested revision or time. In that case, this function looks
+ * for another tool's backups of the cluster in the same store. If it finds some, it adds the command that restores them to the error's
+ * remedy.
  */
 export async function orOtherLayout<T>(
   work: () => Promise<T>,

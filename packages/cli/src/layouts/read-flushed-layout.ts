@@ -5,7 +5,7 @@ import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 import { readLayout, type ReadLayout } from './read-layout.ts';
 
-/** Asks the daemon to upload its backlog, and then lists the backups as `readLayout` does. */
+/** Asks the daemon to upload the changes that it has captured so far, and then lists the backups as `readLayout` does. */
 export async function readFlushedLayout(
   options: ChosenStoreOptions & LayoutOptions,
   flush: FlushOptions,

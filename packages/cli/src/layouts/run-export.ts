@@ -44,8 +44,8 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const alreadyExported = await readForeignRepository(target, folder, { layout, signal });
   const upTo = options.revision ?? Infinity;
   requireBase(timeline, upTo);
-  // A link is one full snapshot with the deltas after it. The target already has its revisions up to `reached`, and the revisions from
-  // there up to `to` still have to be written.
+  // A link is one full snapshot and the deltas after it. The export target already has the link's revisions up to `reached`. The remaining
+  // revisions, up to `to`, still have to be written.
   const links = planExport(timeline, { upTo, onlyNewest: options.newest, target: alreadyExported });
   const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
   if (work.length === 0) {
@@ -103,8 +103,8 @@ function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineI
 }
 
 /**
- * Requires a full snapshot at or before the requested revision, because the other tools cannot restore an earlier revision from inside a
- * full snapshot.
+ * Requires a full snapshot at or before the requested revision. The other tools cannot use a full snapshot to restore a revision from
+ * before that snapshot was taken.
  */
 function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void {
   const lowest = fulls[0]!.revision;

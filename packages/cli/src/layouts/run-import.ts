@@ -26,9 +26,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { ImportOptions } from './import-flags.ts';
 
 const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
-/**
- * Matches a decimal cluster ID as etcdctl prints it. It has more digits than a 64-bit number in hexadecimal, so the two cannot be confused.
- */
+/** Matches a cluster ID in decimal, as etcdctl prints it. A hexadecimal ID has at most 16 digits, so it never matches. */
 const DECIMAL_ID = /^\d{17,20}$/;
 
 /**

@@ -8,8 +8,8 @@ const K3S_NAME = /-(\d{10})(?:\.zip)?$/;
 const NO_SNAPSHOT = /^\.|\.(?:json|ya?ml|txt|md|sha256|sha256sum|rkestate|part|tmp)$/i;
 
 /**
- * Lists snapshot files from `etcdctl snapshot save` or k3s as the full snapshots of one timeline. They are ordered by the time in their
- * names, or else by their modification time.
+ * Lists snapshot files from `etcdctl snapshot save` or k3s, treating them as full snapshots from one continuous history. The files are
+ * ordered by the time in their names, or else by their modification time.
  * @throws EtcdOpsError STORE_NOT_FOUND for a missing path.
  */
 export async function listSnapshotFiles(paths: readonly string[]): Promise<ImportItem[]> {

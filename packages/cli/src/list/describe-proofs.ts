@@ -63,7 +63,10 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   ];
 }
 
-/** Renders the newest verification results, oldest first. The last two columns are filled only for records that were read. */
+/**
+ * Renders a table of the most recent verification results in chronological order. The two rightmost columns are empty for a result whose
+ * record was not read from the store.
+ */
 export function proofTable(proofs: Proofs, shownMax: number, terminalWidth?: number): string[] {
   const listed = shownProofs(proofs.listed);
   if (listed.length === 0) return [];

@@ -123,7 +123,8 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
 }
 
 /**
- * Returns the note that is printed above a list of another tool's backups. Their object names show only one revision of each full snapshot.
+ * Returns the note that is printed above a list of another tool's backups. That list is built from object names, which give only one
+ * revision for each full snapshot.
  */
 function foreignLines({ layout }: ForeignRepository): string[] {
   return [
@@ -308,7 +309,10 @@ function markedLines({ retention }: Inventory): string[] {
       ];
 }
 
-/** Returns a line that explains why a timeline began: a restore, or a history that diverged from the captured changes. */
+/**
+ * Returns a line that explains why a new backup history (timeline) began. Either the cluster was restored, or etcd's history diverged from
+ * the captured changes.
+ */
 function forkLine(found: TimelineInventory): string[] {
   const { timeline, record } = found;
   const origin = forkOriginOf(found);

@@ -23,9 +23,9 @@ export interface StartMemberOptions {
 }
 
 /**
- * Prints one progress event of a membership change or repair. A `start` event means that the operator must start a member. The function
- * then prints the commands to run on the member's host, and with --start-files it writes the files that start the member (systemd unit,
- * static pod and so on). A `command` event suggests an etcd-ops command, which gets the connection flags of the running command.
+ * Prints one progress event of a membership change or repair. A `start` event means that the operator must start a member, so the commands
+ * to run on the member's host are printed. With --start-files, the files that start the member (systemd unit, static pod and so on) are
+ * written too. A `command` event suggests an etcd-ops command, which is printed with the connection flags of the running command.
  */
 export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: StartMemberOptions = {}): Promise<void> {
   if (event.kind === 'start') {

@@ -62,8 +62,8 @@ async function readRecordedMembers({
 }
 
 /**
- * Returns the clusters of a fleet or daemon. Certificates and users from the flags override the configured ones, whose files may exist only
- * on the hosts of the services.
+ * Returns the clusters of a fleet or daemon. Certificates and etcd users that are given as flags override those in the cluster's
+ * configuration. This is needed because the configured files may exist only on the hosts that run the services.
  */
 async function fleetTargets(options: TargetOptions): Promise<Targets> {
   await using opened = new AsyncDisposableStack();

@@ -102,7 +102,8 @@ function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: 
 function describeMemberProblems(member: AssessedMember, language: Language): string[] {
   const { status, failure, alarms, sound } = member;
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
-  // If the member reports errors itself, a "no leader" failure of our request is not shown, because it would only repeat those errors.
+  // If the member reports errors itself, do not also show that our request failed with "no leader". That would only repeat the member's
+  // errors.
   const addsInformation = failure !== undefined && !(failure.code === 'ETCD_NO_LEADER' && reported.length > 0);
   return [
     ...alarms,

@@ -47,7 +47,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const identities = await identitiesOf(options);
   await requireCurrentHostKeys(options);
   const { recipients, codec, compressionLevel } = await packingOf(options);
-  // Without the flag, merged deltas keep the compression of their sources.
+  // Without --enable-compression, a merged delta keeps the compression of the deltas that it replaces.
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };
   await using scratch = await makeScratch(options.tempDir);
   using line = new ProgressLine(process.stderr, options.progress);

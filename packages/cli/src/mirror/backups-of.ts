@@ -22,8 +22,8 @@ export function backupsOf(
 }
 
 /**
- * Resolves a point in time in the source's backups. If the newest state cannot be restored, an older one is accepted here. The mirror
- * checks this later, and refuses a state that is older than the captured changes.
+ * Resolves a point in time in the backups of the mirror's source cluster. If the newest state cannot be restored, this function falls back
+ * to an earlier state. The mirror later refuses that state if changes were captured after it.
  */
 export async function resolveInSource(
   backups: ReturnType<typeof backupsOf>,

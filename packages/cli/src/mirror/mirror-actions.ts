@@ -66,7 +66,9 @@ export async function runMirrorCommand(
   if (comparison.differences.length > 0) throw targetDiffersError(comparison.differences.length);
 }
 
-/** Returns the mirror's name. If the user specified no cluster and the target has only one mirror, that mirror is used. */
+/**
+ * Returns the name of the mirror to work on. If the user specified no cluster and the target etcd has only one mirror, returns its name.
+ */
 async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);

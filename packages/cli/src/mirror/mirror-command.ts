@@ -163,7 +163,7 @@ function mirrorUses({ options, words }: CallView<OptionsOf<typeof mirrorCommandF
   const isWriting = action !== 'status' && (action !== 'compare' || isOn(options, 'repair'));
   const asksBackups = action === 'promote' && (isOn(options, 'time', 'snapshot') || PIN_WORD.test(end));
   return {
-    // The other actions only change the record of a running mirror at its target, and need no source.
+    // The remaining actions only change the mirror's record in the target etcd, so they need no access to the source cluster.
     repository: when(!isFromCluster && (asksBackups || ['run', 'compare'].includes(action)), 'finds'),
     etcd: when(isFromCluster, 'of-backups'),
     writes: when(isWriting, { options: ['toEndpoints'] }),

@@ -20,9 +20,9 @@ interface SourceScope {
 }
 
 /**
- * Gives actions such as `mirror status`, `compare` and `promote` access to the source cluster: directly with --from-cluster, or else
- * through its backups. `liveHead` returns the source's newest revision if it is available, and `open` reads the source at the mirror's
- * checkpoint. The source is opened lazily, so that `promote` also works after the source has been lost.
+ * Gives actions such as `mirror status`, `compare` and `promote` access to the source cluster. With --from-cluster they read the live
+ * cluster, and otherwise its backups. `liveHead` returns the source's newest revision if it is available. `open` reads the source at the
+ * revision that the mirror has replicated so far. The source is opened lazily, so that `promote` also works after the source has been lost.
  */
 export function mirrorSource(options: MirrorCommandOptions, scope: SourceScope): MirrorSource {
   return options.fromCluster ? runningSource(options, scope) : storedSource(options, scope);

@@ -19,7 +19,7 @@ export interface ReportedMirror {
   delayMs: number;
   /** The KV client of the target etcd. */
   keys: EtcdKeys;
-  /** Returns the source revision up to which the target is complete. */
+  /** Returns the source revision up to which all changes have been written to the target etcd. */
   checkpoint: () => Checkpoint | undefined;
   metrics: Pick<MirrorMetrics, 'lag'>;
   /** Returns the connection to the NATS of the source cluster, if there is one. */
@@ -87,7 +87,10 @@ export class MirrorReporter {
     await mirrorReports(bus).put(mirrorKey(cluster, name), report);
   }
 
-  /** Returns how many revisions the mirror is behind the newest captured revision, or undefined if the two are in different timelines. */
+  /**
+   * Returns how many revisions the mirror is behind the newest captured revision. Returns undefined if the two revisions belong to
+   * different histories (timelines), for example after a restore.
+   */
   async #revisionsBehind(bus: Bus, position: Checkpoint | undefined): Promise<number | undefined> {
     if (position === undefined) return undefined;
     const last = await lastEvent(bus, this.#mirror.cluster).catch((error: unknown) => {
@@ -100,8 +103,8 @@ export class MirrorReporter {
 }
 
 /**
- * Removes the report of a promoted mirror. The mirror process may already have stopped, and its last report would otherwise remain as a
- * warning.
+ * Removes a promoted mirror's status report from NATS. The mirror process may already have stopped, and its final report would otherwise
+ * keep causing a warning.
  */
 export async function forgetMirror(options: MirrorCommandOptions, name: string): Promise<void> {
   await using source = new EventSource(options, options.stateDir ?? stateDirectory(options));

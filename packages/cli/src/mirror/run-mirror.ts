@@ -47,8 +47,8 @@ async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, si
 }
 
 /**
- * How often a mirror polls for new backups within one --delay period, if it gets no live changes from a daemon. The resulting interval has
- * a minimum and a maximum.
+ * How many times a mirror polls for new backups during one --delay period, if it gets no live changes from a daemon. The interval that
+ * results is then clamped between a lower and an upper limit.
  */
 const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
@@ -121,7 +121,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
     const wanted = targetOf(options, undefined);
     const { revision, timeline, warnings } = (await resolveInSource(backups!, wanted, options, signal)).plan;
     if (!isSilent) sayWarnings(warnings);
-    // If the goal is the newest state, the mirror also obeys pending requests such as `pause` and `promote`.
+    // When replicating up to the newest state, the mirror also obeys pending requests such as `pause` and `promote`.
     const goal: RestoreTarget = wanted.kind === 'latest' ? wanted : { kind: 'revision', revision, timeline };
     const hasChanged = await mirror.bringTo(goal, { allowOlder });
     line.clear();

@@ -70,7 +70,7 @@ function stateRows(
   { labels, states, reasons }: MirrorTexts,
 ): Row[] {
   if (reason === undefined) {
-    // If the mirror process has stopped, the row says so, because `mirror resume` alone would then not continue a paused mirror.
+    // Also show if the mirror process has stopped. Without a running process, `mirror resume` is not enough to continue a paused mirror.
     return [[labels.state, isRunning === false ? `${states[state]} (${reasons['not-running'][0]})` : states[state]]];
   }
   const [why, remedy] = reasons[reason];
@@ -106,7 +106,10 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
   return rows;
 }
 
-/** Returns rows for the operator's requests (`promote`, `skip`), the lease count, and a key that another client changed at the target. */
+/**
+ * Returns table rows that show the operator's requests (`promote`, `skip`) and the number of leases. If another client has changed a key in
+ * the target etcd, a row shows that key.
+ */
 function orderRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
   const { labels } = texts;
   const rows: Row[] = [];

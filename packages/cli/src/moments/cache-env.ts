@@ -27,8 +27,8 @@ export function defaultCacheDirectory(): string {
     (path) => path !== undefined && existsSync(path) && isWritable(path),
   );
   if (volume !== undefined) return resolve(volume, 'command-cache');
-  // System users have a home directory that must never exist, such as /nonexistent (Debian Policy 9.2.3). Root does not use /tmp, because
-  // another user could create the directory there first.
+  // Some system users have a home directory that must never exist, such as /nonexistent (Debian Policy 9.2.3). For root, /tmp is not used
+  // as a fallback, because another user could create the cache directory there before root does.
   const uid = process.getuid?.() ?? 0;
   return uid === 0 ? '/var/cache/etcd-ops' : join(systemFolderFor('databases'), `etcd-ops-${uid}`);
 }

@@ -53,7 +53,10 @@ export function backupsOfFlags(
   );
 }
 
-/** Works like `followInventory`, for the repository that the flags specify. Another tool's backups are listed only once. */
+/**
+ * Works like `followInventory`, for the repository that the flags specify. If another tool wrote the backups, their list is never
+ * refreshed.
+ */
 function followLayout(options: SourceOptions, signal: AbortSignal): (isFresh: boolean) => Promise<ReadLayout> {
   const readers = new Map<ObjectStore, ReturnType<typeof followInventory>>();
   const list = (store: ObjectStore, isFresh = true): Promise<Inventory> => {

@@ -12,11 +12,13 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
 const BOOKKEEPING_KINDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
 /**
- * Kinds of objects that controllers replace. The record of a deletion does not say whether a controller owned the object, but that is true
- * of nearly all objects of these kinds.
+ * Kinds of Kubernetes objects that controllers routinely replace. The record of a deletion does not say whether a controller owned the
+ * object. However, nearly all objects of these kinds are owned by a controller.
  */
 const REPLACED_KINDS = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
-/** A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one. Only its first entries are shown. */
+/**
+ * How many entries are shown from the start of a run. A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one.
+ */
 const RUN_SHOWN_MAX = 3;
 const RUN_GAP_MS = 10_000;
 
@@ -81,8 +83,8 @@ export class HistoryFolder {
     if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
-    // Detect a change of the status from the changed fields, because a write that only removes a field has no field manager. Status fields
-    // are listed last, so a list of only status fields means that nothing else changed.
+    // Use the changed fields to detect an update of only `.status`. The field manager cannot be used, because a write that only removes a
+    // field has none. Status fields come at the end of the list, so if all listed fields are status fields, nothing else changed.
     const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
     if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
     if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;

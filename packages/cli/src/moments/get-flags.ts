@@ -60,7 +60,8 @@ export const getFlags = {
 
 export type GetOptions = OptionsOf<typeof getFlags> & {
   /**
-   * The value of --output as typed. It distinguishes an explicit `simple` from the default, which shows objects as tables on a terminal.
+   * The value of --output as the user typed it. It is needed to tell an explicit `simple` from the default format, because only the default
+   * shows Kubernetes objects as tables on a terminal.
    */
   outputText?: string;
 };

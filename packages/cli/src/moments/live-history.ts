@@ -53,7 +53,7 @@ export async function readLiveHistory(
   return entries;
 }
 
-/** Collects the watch events of the selected keys, and calls `onEnd` once the revision `last` has arrived completely. */
+/** Collects the watch events of the selected keys, and calls `onEnd` once all events of the revision `last` have arrived. */
 class HistorySink implements WatchSink {
   readonly entries: HistoryEntry[] = [];
   readonly #matches: ReturnType<typeof keyMatcher>;

@@ -10,7 +10,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
 export async function openLiveMoment(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<LiveMoment> {
   await using reach = await accessFromFlags(options, { timeouts: { connectMs: options.etcdConnectionTimeout } });
   const access = reach.value;
-  // Connect as a cluster first, because that reports wrong addresses, certificates and users with clear messages.
+  // Connect through `EtcdCluster` before anything else, because it gives clear errors for a wrong address, certificate or user.
   await using cluster = await EtcdCluster.connect(access, { signal });
   const { head } = await cluster.chooseForWatch({ signal });
   const client = await openEtcd3(access);

@@ -27,7 +27,8 @@ export async function printChanges(compared: DiffResult, options: PrintChangesOp
   const { before, after, changes, readValues } = compared;
   const words = CHANGE_WORDS[terminalLanguage()];
   const counts = { created: 0, changed: 0, deleted: 0 };
-  // A change has a `timeline` if a later restore of the cluster discarded it. These changes are counted for a closing note.
+  // A change has the field `timeline` if a later restore of the cluster discarded the change. Count these changes for a note after the
+  // output.
   const dropped = { count: 0, timeline: Infinity };
   await output.write(isJson ? documentStart(before, after) : sidesText(before, after));
   const textOf = (change: KeyChange, values?: ValuesOfChange): string => {

@@ -37,7 +37,7 @@ export async function printHistory(
   const withPlainValue = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
     decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
   if (format === 'json') await output.write(documentStart(origin));
-  // `earlier` yields the values from before the listed range, with which the first change of each key is compared.
+  // `earlier` yields each key's value from before the listed range. --diff compares the key's first listed change with that value.
   else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
   for await (const stored of entries) {
     const entry = diff ? withPlainValue(stored) : stored;
@@ -92,7 +92,7 @@ class LastValues {
   }
 }
 
-/** Formats one line of the history. `<` marks a time that is only an upper bound for the revision. */
+/** Formats one line of the history. A time with `<` means that the revision was written at or before that time. */
 function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: HistoryEntry): string {
   const time =
     reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatTime(new Date(reachedMs).toISOString())}`;

@@ -19,8 +19,8 @@ interface TableJob {
 }
 
 /**
- * Prints Kubernetes objects for `etcd-ops get` as kubectl's tables, and returns their number. Ages are relative to the point in time that
- * is read.
+ * Prints Kubernetes objects for `etcd-ops get` as kubectl's tables, and returns how many were printed. Each object's age is its age at the
+ * selected point in time.
  */
 export async function printTables(pairs: AsyncIterable<KeyValue>, job: TableJob): Promise<number> {
   const { options, request, asked, facts, output } = job;
@@ -49,7 +49,8 @@ async function* decryptUpToLimit(
 /** Reads another key at the same point in time, such as the CRD that defines the columns of a custom resource. */
 async function readValue(key: string, job: TableJob): Promise<Uint8Array | undefined> {
   const { options, asked, facts, context, decrypt } = job;
-  // Use the revision that was already resolved. Otherwise a --before-delete without a value would refer to the deletion of this other key.
+  // Use the revision that was already resolved. If the flags were resolved again, a --before-delete without a value would refer to the
+  // deletion of `key` instead of the user's key.
   const point =
     asked.beforeDeleteSelected === true ? given({ revision: facts.revision, timeline: facts.timeline }) : asked;
   const source = given({ live: options.live, destination: options.destination });

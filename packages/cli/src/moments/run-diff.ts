@@ -48,8 +48,8 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
 }
 
 /**
- * Splits the remaining arguments into the later point in time and the key selection. The later point is `latest` if a key or a kind comes
- * first, as in `diff 10m /app/ --prefix` or `diff 10m cm -A`.
+ * Splits the arguments after FROM into the end point of the comparison (TO) and the key selection. If these arguments start with a key or a
+ * Kubernetes kind, as in `diff 10m /app/ --prefix` or `diff 10m cm -A`, the end point is `latest`.
  */
 async function splitArguments(
   options: DiffOptions,
@@ -60,8 +60,8 @@ async function splitArguments(
   if (second === undefined || second.startsWith('/')) return ['latest', more];
   const mayBeKind = (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second);
   if (!mayBeKind || (kindOfMoment(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
-  // Decide whether the second argument can be a pin's name. A pin that is named like a Kubernetes kind, such as `deploy`, must not change
-  // the meaning of `diff 10m deploy -A`.
+  // Decide whether the second argument can be the name of a pin (a named, protected backup). A pin may be named like a Kubernetes kind,
+  // such as `deploy`, and must not change the meaning of `diff 10m deploy -A`.
   const mayBePin = kindOfMoment(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
   return mayBePin && findPin(await readPins(options), second) !== undefined ? [second, rest] : ['latest', more];
 }
@@ -76,14 +76,15 @@ function kindOfMoment(word: string): MomentWord['kind'] | undefined {
 }
 
 /**
- * If the comparison starts before the first backup, replaces the error's remedy with the command that compares from the first backup.
+ * Improves the error for a comparison that starts before the oldest backup. The new remedy is a command that compares from the oldest
+ * backup.
  * @param rest The arguments after the earlier point in time.
  */
 function withEarliestDiff(error: unknown, after: MomentWord, rest: readonly string[]): unknown {
   if (!isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) return error;
   const { code, message, facts } = error;
   const { beginsAt } = facts;
-  // If the later point is before the first backup too, there is nothing to compare.
+  // If the comparison also ends before the oldest backup, there is nothing to compare.
   if (typeof beginsAt !== 'string' || (after.kind === 'time' && after.timeMs < Date.parse(beginsAt))) return error;
   const command = shellLine(['etcd-ops', 'diff', beginsAt, ...rest, ...givenFlags(() => true)]);
   const remedy = {

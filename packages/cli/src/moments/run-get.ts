@@ -26,8 +26,9 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
-  // The existing keys decide whether a word such as `pods` is a key or a kind. They are normally read at the selected point in time. If
-  // --before-delete has no value (''), that point depends on this very decision, so the keys of the newest restorable state are used.
+  // A word such as `pods` can be an etcd key or a Kubernetes kind. To decide, the keys at the selected point in time are normally looked
+  // up. If --before-delete has no value (''), the point in time itself depends on what the word means. In that case, the keys are looked up
+  // in the newest restorable state.
   const stored = keysAt(
     options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
     context,
@@ -53,8 +54,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   }
   await output.flush();
   decryption?.assertAllDecrypted();
-  // Scripts use --count-only to check quickly whether a key exists, so the history is not searched for a hint about missing keys in that
-  // case.
+  // With --count-only, do not search the history for a hint about missing keys. Scripts use that flag to check quickly whether a key
+  // exists.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
   const [word = ''] = words;

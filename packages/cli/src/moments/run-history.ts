@@ -21,7 +21,8 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
   const needsEarlier = diff && output === 'table';
   const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
-  // For a whole namespace, routine changes by controllers are hidden ("folded"). A user who names kinds or objects sees every change.
+  // When a whole namespace is listed, routine changes by controllers are hidden. If the user specifies kinds or objects, every change is
+  // shown.
   const { namespace, kind, objectName, registryPrefix } = settled.options;
   const isFolded =
     output === 'table' && !options.showAll && namespace !== undefined && (kind ?? objectName) === undefined;

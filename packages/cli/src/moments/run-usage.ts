@@ -34,8 +34,8 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal });
-  // The keys that exist at this point in time decide whether an argument is a key or a Kubernetes kind. If --before-delete has no value
-  // (''), the keys of the newest state are used.
+  // An argument can be an etcd key or a Kubernetes kind. To decide, the keys at the selected point in time are looked up. If
+  // --before-delete has no value (''), the keys of the newest state are used instead.
   const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
   const settled = await settleWords(typed, words, keysAt(point, context));
   // A key argument is treated as a prefix, because the size of a single key is rarely of interest.

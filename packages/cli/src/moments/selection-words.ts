@@ -93,7 +93,8 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
 }
 
 /**
- * Decides whether a word such as `pods` means a Kubernetes kind. It means a key if that key exists, or if etcd holds no Kubernetes objects.
+ * Decides whether a word such as `pods` means a Kubernetes kind. The word means an etcd key instead if a key of that name exists, or if
+ * etcd holds no Kubernetes objects.
  */
 async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
   const { builtInKind, parseKindWord, selectObjects } = await import('@etcd-ops/kubernetes/objects');

@@ -10,7 +10,7 @@ export interface SortOptions {
 
 /** The memory limit for sorting keys. etcd sorts in memory too, and holds the whole result once for each concurrent request. */
 const SORTED_BYTES_MAX = 512 * 1024 * 1024;
-/** Memory overhead of the object for each key. */
+/** The memory that the JavaScript object for one key needs, in addition to the key's data. */
 const ENTRY_BYTES = 250;
 
 /** Yields the pairs of a range in the requested order. Any order other than by key needs memory for all pairs. */

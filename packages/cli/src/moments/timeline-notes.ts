@@ -15,8 +15,8 @@ export function noteDroppedChanges(count: number, timeline: number): void {
 }
 
 /**
- * Prints a note that suggests the earlier timeline. The output of `history` omits revisions that a restore of the cluster discarded, and
- * those are in that timeline.
+ * Prints a note that suggests running `history` on an earlier timeline (the cluster's history before a restore). Revisions that the restore
+ * discarded are omitted from the output, and exist only in the earlier timeline.
  */
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;

@@ -5,8 +5,8 @@ import { time } from './flag.ts';
 export const asOfFlags = {
   storeAsOf: time({
     section: 'store',
-    // The flag is not accepted in the configuration file. A time that was forgotten there would make every later restore read outdated
-    // backups.
+    // The flag is not accepted in the configuration file. If the user forgot to remove it from the file, every later restore would read
+    // outdated backups.
     notInFile: true,
     conflicts: ['from-file'],
     en: 'read a versioned bucket as it was at this time, before backups were deleted or replaced',

@@ -64,7 +64,10 @@ export interface Call {
   readonly options: CallOptions;
   /** Notes for the user before the command starts: one line each, for standard error. */
   readonly notes: readonly string[];
-  /** A note that the default configuration file was not used. If a program reads standard error, it is printed only with an error. */
+  /**
+   * A note that the default configuration file was not used. If standard error is meant for a program, the note is printed only when the
+   * command fails.
+   */
   readonly failureNote?: LocalizedText | undefined;
 }
 

@@ -9,7 +9,7 @@ export interface CallView<Options> {
   readonly options: Options;
   /** The arguments, of which the first may be an action such as `plan` in `gc plan`. */
   readonly words: readonly string[];
-  /** The options that are set, as opposed to those that have their default. */
+  /** The options that were set explicitly. Options that have their default value are not included. */
   readonly settings: ReadonlyMap<string, { readonly source: SettingSource }>;
 }
 
@@ -32,31 +32,40 @@ export type FlagScope<Key extends string = string> = {
   options?: readonly Key[];
 } & ({ actions: readonly string[] } | { needs: readonly Key[] });
 
-/** What one invocation of a command needs, such as a repository, a live etcd or a fleet. The code that prepares a call reads only this. */
+/**
+ * What one invocation of a command needs, such as a repository, a live etcd or a fleet. The code that prepares the invocation relies on
+ * this declaration alone.
+ */
 export interface Uses {
   /**
-   * How the backups are located when flags are missing. `finds` uses the backups of the cluster that a daemon or service on this host backs
-   * up, if there is only one. `named` uses such a cluster only if --cluster-name selects it. `creates` uses only flags and defaults.
+   * How the backups are located when flags are missing.
+   * - `finds`: if daemons or services on this host back up exactly one cluster, that cluster's backups are used.
+   * - `named`: the backups of a daemon or service are used only if --cluster-name selects its cluster.
+   * - `creates`: only flags and defaults are used.
    */
   repository?: 'finds' | 'named' | 'creates' | undefined;
   /**
-   * Which live etcd is used. `alone` is any cluster, independent of backups. `of-backups` is the cluster that the repository belongs to, so
-   * etcdctl's variables cannot name another one. `if-named` is like `of-backups`, but never falls back to the default address.
+   * Which live etcd is used.
+   * - `alone`: any cluster, independent of backups.
+   * - `of-backups`: the cluster that the repository belongs to. etcdctl's environment variables cannot select a different cluster.
+   * - `if-named`: like `of-backups`, but the command never falls back to etcd's default address.
    */
   etcd?: 'alone' | 'of-backups' | 'if-named' | undefined;
   /**
-   * What the command needs from a fleet or daemon. With `runs-command`, the restorer service does the command's work. With `one-cluster`,
-   * it asks for the settings of one cluster. With `all-clusters`, it works on every cluster unless one is named.
+   * What the command needs from a fleet or daemon.
+   * - `runs-command`: the restorer service, which reads the backups, does the command's work.
+   * - `one-cluster`: the command requests the settings of one cluster.
+   * - `all-clusters`: the command works on every cluster, unless the user specifies one.
    */
   fleet?: 'runs-command' | 'one-cluster' | 'all-clusters' | undefined;
   /**
-   * What the command changes: the repository, etcd, the fleet, or a location that an option specifies. In the last case, the first option
-   * in `options` that is set is used.
+   * What the command changes: the repository, etcd, the fleet, or a location that an option specifies. For a location, `options` lists the
+   * candidate options in order of precedence.
    */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
   /**
-   * The command compares the cluster IDs itself, so the backups of a cluster that was found automatically may be combined with other
-   * endpoints.
+   * The command itself checks that etcd and the backups have the same cluster ID. It may therefore use automatically found backups with
+   * endpoints other than those configured for them.
    */
   checksCluster?: boolean;
   /** The command takes a full snapshot before it changes the cluster. */
@@ -73,15 +82,15 @@ export interface Uses {
   /** The command uses the state directory of a known cluster only while that cluster's daemon is running. */
   needsRunningDaemon?: boolean;
   /**
-   * The command also uses the NATS connection of the daemon that was found. Other commands do not, because for them the option `nats` means
-   * that a fleet does the work.
+   * The command also uses the NATS connection settings of the daemon that was found. Other commands do not get these settings, because for
+   * them a set `nats` option means "let a fleet do the work".
    */
   takesNats?: boolean;
   /** The command writes a structured log to standard error, unless standard error is a terminal. */
   logs?: boolean;
   /** The command runs until it is stopped. Its alerts suggest commands that users may paste on other hosts. */
   isDaemon?: boolean;
-  /** The command asks the daemon to upload its backlog before it reads the backups (`store/flush-captured.ts`). */
+  /** Before the command reads the backups, it asks the daemon to upload the changes captured so far (`store/flush-captured.ts`). */
   flushes?: boolean;
   /**
    * The command logs in to the hosts of --ssh. Hosts from the configuration file are then used only if the endpoints belong to the cluster

@@ -24,8 +24,8 @@ export const CONSOLE_SCOPE = {
 } as const;
 
 export const STORE_BESIDE_FILE: IdleFlags = {
-  // The options are listed one by one, instead of by their help section. That section includes --temp-dir, which is needed to unpack a
-  // file.
+  // The options are listed one by one, instead of by their help section. That section also includes --temp-dir, which still has an effect
+  // because it is used to unpack a file.
   options: ['storageProvider', 'bucket', 'clusterName', 'destination', 'layout', 'storeAsOf'],
   sections: ['store'],
   because: { en: 'the command reads a file, not a repository', zh: '读取的是文件，而不是仓库' },

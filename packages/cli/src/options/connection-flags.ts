@@ -47,8 +47,8 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
 }
 
 /**
- * Returns the flags with which an undelete or rollback uses the same backups and cluster. --destination is left out, because the undelete
- * or rollback request already contains it.
+ * Returns the flags that make a suggested `undelete` or `rollback` command use the same backups and cluster as the running command.
+ * --destination is left out, because the undelete or rollback request already contains it.
  */
 export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefined = currentCall()): string[] {
   const { destination: _, ...given } = options as Options;
@@ -56,7 +56,7 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
     return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
   }
   const { encryptionConfig, writeUsername, writePasswordFile } = liveWriteFlags;
-  // If the same user reads and writes, as with --user, the flags for the writing user are left out, because its password file is temporary.
+  // If one etcd user both reads and writes, as with --user, leave out the --write-* flags. They would name a temporary password file.
   const writer = given['etcdUsername'] === given['writeUsername'] ? {} : { writeUsername, writePasswordFile };
   return flagWords(withoutSaved(given, call), {
     config: ANY_VALUE,

@@ -45,7 +45,7 @@ export interface ShortHelp<Key extends string = string> {
   readonly instead?: readonly Example[];
 }
 
-/** The help page of an action, such as `etcd-ops recover space`. It shows those examples of the command that use the action. */
+/** The help page of an action, such as `etcd-ops recover space`. It shows only the command's examples for this action. */
 export interface ActionHelp<Key extends string = string> extends ShortHelp<Key> {
   /** What follows the action on the command line: `<name>...`. */
   readonly argument?: string;
@@ -115,8 +115,8 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
   /**
-   * The resources that the command needs, such as backups or a running etcd. They are located before `run`, and their options are filled
-   * in.
+   * The resources that the command needs, such as backups or a running etcd. Before `run` is called, these resources are located, and the
+   * options that describe them are filled in.
    */
   readonly uses?: (call: CallView<NoInfer<Options>>) => Uses;
   /**
@@ -124,7 +124,10 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
    * checks that their help texts state the restriction.
    */
   readonly flagScopes?: readonly FlagScope<NoInfer<keyof F & string>>[];
-  /** Returns the flags whose values are copied from the running command when one of its messages suggests this command. */
+  /**
+   * Returns the flags to carry over when another command's message suggests this command. Their values are copied from the command that
+   * printed the message.
+   */
   readonly inherits?: (suggestion: Suggestion) => Flags;
   /** Replaces saved settings that do not apply to this invocation. It runs before the cluster is located. */
   readonly overrideSettings?: (call: CallView<NoInfer<Options>>) => NoInfer<Options>;
@@ -133,8 +136,8 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   /** Returns a hint for an unknown flag, for cases in which the most similar flag name would be a wrong suggestion. */
   readonly flagHint?: (spelling: string) => LocalizedText | undefined;
   /**
-   * Returns the purpose of this invocation, such as a recovery. When disk space is short, a recovery may use more of it than other work.
-   * The default is `routine`.
+   * Returns the purpose of this invocation, such as a recovery. A recovery may fill a nearly full disk further than other work may. The
+   * default is `routine`.
    */
   readonly purpose?: (options: NoInfer<Options>) => Purpose;
   /**

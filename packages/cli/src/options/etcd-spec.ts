@@ -61,8 +61,8 @@ function authOf(options: ConnectionOptions): Pick<EtcdSpec, 'auth' | 'maintenanc
 }
 
 /**
- * Removes the configured etcd users from a cluster's configuration if the flags specify a user. That user is then used for everything,
- * because the password files of the configured users may exist only on another host.
+ * Removes the configured etcd users from a cluster's configuration if the flags specify a user. The user from the flags is then used for
+ * all requests, because the password files of the configured users may exist only on another host.
  */
 export function withoutReplacedUsers(
   configured: ClusterSpec,

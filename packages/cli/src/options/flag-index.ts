@@ -14,7 +14,9 @@ export interface NamedFlag {
 /** The --verbose flag for commands that do not define it. It has no default, so it adds no option unless it is given. */
 const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
 
-/** Caches the results of `flagsOf`, which is called for each key of a configuration file. Without it, a short command is 10 % slower. */
+/**
+ * Caches the results of `flagsOf`, which is called for each key of a configuration file. Without the cache, a short command is 10 % slower.
+ */
 const namedFlags = new WeakMap<Flags, readonly NamedFlag[]>();
 const settingNames = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
 
@@ -36,7 +38,7 @@ function nameFlags(flags: Flags): NamedFlag[] {
   return Object.entries(all).map(([key, flag]) => ({ key, name: flagName(key), flag }));
 }
 
-/** Returns true when `--config` (or ETCD_OPS_CONFIG) names the settings file, false when the command defines it differently. */
+/** Returns whether `--config` (or ETCD_OPS_CONFIG) names the settings file. It does not if the command defines its own `--config` flag. */
 export function readsConfigFile(command: Pick<Command, 'flags'>): boolean {
   return !('config' in command.flags);
 }

@@ -2,8 +2,8 @@ import type { IdleFlags } from './command-uses.ts';
 import { type Command, flagName } from './define-command.ts';
 
 /**
- * Returns the flags that have no effect, because they apply only to another action of the command, or only together with a flag that is not
- * given.
+ * Returns the flags that have no effect in this invocation. Each of them either applies only to another action of the command, or requires
+ * a flag that was not given.
  */
 export function flagsOutOfScope(
   { name, argument, flagScopes = [] }: Command,

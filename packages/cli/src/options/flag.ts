@@ -38,11 +38,14 @@ export interface FlagSpec extends LocalizedText {
   /** Names of flags that cannot be combined with this one. */
   readonly conflicts?: readonly string[];
   /**
-   * Lets the switch `by` turn this flag into the flag `to`. For example, `--before-delete KEY --prefix` is read as `--before-delete-prefix
-   * KEY`, because users of etcdctl write `KEY --prefix`.
+   * When the boolean flag named in `by` is given, this flag is treated as the flag named in `to`. For example, `--before-delete KEY
+   * --prefix` is read as `--before-delete-prefix KEY`, because users of etcdctl write `KEY --prefix`.
    */
   readonly widened?: { readonly by: string; readonly to: string };
-  /** The flag that gets the number after an `@`. With `timeline`, `--revision 184467@2` also sets `--timeline 2`. */
+  /**
+   * The flag that receives the number after an `@` in this flag's value. If it is `timeline`, `--revision 184467@2` also sets `--timeline
+   * 2`.
+   */
   readonly behindAt?: string;
   /** The text that help shows instead of the raw default value. */
   readonly defaultText?: LocalizedText;
@@ -59,8 +62,8 @@ export interface FlagSpec extends LocalizedText {
   /** Accepted on the command line and in the environment only, not in the configuration file. */
   readonly notInFile?: boolean;
   /**
-   * If true, the flag is accepted only on the command line. In environment variables and configuration files, the same name means another
-   * flag.
+   * If true, the flag is accepted only on the command line. This is needed if an environment variable or configuration key with this flag's
+   * name already sets a different flag.
    */
   readonly lineOnly?: boolean;
   /**
@@ -69,8 +72,8 @@ export interface FlagSpec extends LocalizedText {
    */
   readonly claims?: (text: string) => boolean;
   /**
-   * Aliases that are accepted only in environment variables and configuration files. On this command's command line, the same names mean
-   * another flag.
+   * Aliases that are accepted only in environment variables and configuration files. On the command line, this command uses these names for
+   * a different flag.
    */
   readonly settingNames?: readonly string[];
   /** The value to use if the flag is given without one, that is, at the end of the line or directly before another flag. */

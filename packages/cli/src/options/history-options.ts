@@ -3,7 +3,7 @@ import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/tex
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
 
-/** The smallest plausible quota. Even an empty database is larger, so a smaller value was probably typed without its unit. */
+/** The smallest plausible quota. Even an empty database is larger than this, so a quota below it was probably typed without its unit. */
 const QUOTA_BYTES_MIN = 16_384;
 
 const keepHistory: Flag<string | undefined> = {

@@ -4,8 +4,8 @@
  *
  * 1. Before the command runs, from its action and its other flags (`flagScopes` and `uses` in its definition).
  * 2. While the command runs, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
- * 3. After the command has succeeded, if it never read the option. Getters record each read, so this needs no rule. However, copying the
- *    options object counts as reading every option.
+ * 3. After the command has succeeded, if it never read the option. Getters on the options object record each read, so the command's
+ *    definition need not declare these flags. However, copying the options object counts as reading every option.
  *
  * Settings from environment variables and files cause no warning, because other commands use them too.
  */

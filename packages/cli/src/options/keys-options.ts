@@ -8,7 +8,7 @@ function maybeEmpty(spec: FlagSpec): Flag<string | undefined> {
   return { ...text({ bare: '', form: 'verbatim', ...spec }), parse: (given) => given };
 }
 
-/** The flags that select keys, with etcdctl's semantics. Every command that reads a point in time has them. */
+/** The flags that select keys, with etcdctl's semantics. Every command that reads keys from a past state has them. */
 export const keysFlags = {
   prefix: maybeEmpty({
     section: 'keys',
@@ -31,7 +31,10 @@ export const readMomentFlags = {
   }),
 };
 
-/** The repository flags without the alias `--prefix`, which selects keys here. Environment variables and files still accept the alias. */
+/**
+ * The repository flags for commands in which `--prefix` selects keys. For them, `prefix` remains an alias of a repository flag only in
+ * environment variables and configuration files.
+ */
 export const repositoryFlagsBesideKeys = {
   ...repositoryFlags,
   clusterName: text({
@@ -72,8 +75,8 @@ const formats = choice(['simple', 'json', 'fields', 'yaml', 'wide'], {
 });
 
 /**
- * The output format of keys and values. A format in an environment variable or the configuration file applies to all commands, and may be
- * `table`. That value is treated as `simple`.
+ * The output format of keys and values. The format `table` is accepted and treated as `simple`, because an environment variable or the
+ * configuration file may set `table` for all commands.
  */
 export const pairOutputFlags = {
   output: {

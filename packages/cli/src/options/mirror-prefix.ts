@@ -7,9 +7,9 @@ export function looksLikeKeys(text: string): boolean {
 }
 
 /**
- * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` with too wide a range deletes unrelated keys. It
- * reports two mistakes. One is a prefix flag with several values. The other is the setting `prefix` in the environment or the configuration
- * file, because there it is also an alias of `cluster-name`.
+ * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` deletes unrelated keys if the prefix is too wide. Two
+ * mistakes are reported. One is a prefix flag with several values. The other is setting `prefix` in the environment or the configuration
+ * file, where `prefix` is also an alias of `cluster-name`.
  */
 export function checkMirrorPrefixes(call: ResolvedCall): UsageProblem[] {
   const isRun = (call.argument ?? 'run') === 'run';
@@ -47,8 +47,8 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
   ];
   return settings.flatMap(({ where, text: written }) => {
     const text = read(written, 'word');
-    // The setting is harmless if it is being used as the cluster name. If the user meant a key prefix, no backups of that name are found,
-    // and nothing is written.
+    // The `prefix` setting is harmless if its value is being used as the cluster name. If the user really meant a key prefix, the command
+    // finds no cluster of that name, and writes nothing.
     const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
     if (text === '' || isName) return [];
     const word = shellWord(text);

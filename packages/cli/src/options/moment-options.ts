@@ -4,7 +4,10 @@ import type { OptionsOf, FlagsFor } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
-/** Each of these flags selects a point in time, so they exclude each other. `others` returns the flags that conflict with one of them. */
+/**
+ * The flags that select a point in time. Only one of them may be given. `others` returns all of them except one, for that flag's
+ * `conflicts`.
+ */
 const MOMENTS = [
   'revision',
   'time',
@@ -130,7 +133,7 @@ export const keepPasswordFlag = texts({
 });
 
 export type MomentOptions = OptionsOf<typeof momentFlags> & {
-  /** The selected Kubernetes objects, to which --before-delete refers if it has no value. */
+  /** The Kubernetes objects that the user selected. A --before-delete without a value refers to the deletion of these objects. */
   beforeDeleteObjects?: Partial<SelectionWords>;
 };
 export type ChangeOptions = OptionsOf<typeof changeFlags>;

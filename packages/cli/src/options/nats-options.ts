@@ -55,7 +55,7 @@ export const runningNatsFlags = {
   nats: { ...natsFlags.nats, defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' } },
 };
 
-/** The credentials with which an operator's requests are sent, if the NATS server has a separate account OPS for them. */
+/** The credentials for sending an operator's requests, if the NATS server has a separate account named OPS for those requests. */
 export const natsOpsFlags = {
   natsOpsUser: text({ section: 'ops', en: 'NATS user name in the account OPS', zh: 'OPS 账户中的 NATS 用户名' }),
   natsOpsPasswordFile: file({
@@ -78,8 +78,9 @@ export const natsOpsFlags = {
 };
 
 /**
- * The flags of commands that either read backups themselves or, with --nats, let a fleet's restorer services read them. Here --nats is
- * accepted only on the command line, so that an environment variable meant for a host's services does not redirect these commands.
+ * The flags of commands that can read backups in two ways: by themselves, or with --nats through a fleet's restorer service. These commands
+ * accept --nats only on the command line. Otherwise an environment variable meant for the host's services would send their reads to the
+ * fleet.
  */
 export const remoteReadFlags = {
   ...natsFlags,

@@ -126,7 +126,8 @@ export const verbOfOtherTool: StrayWordRule = (word) =>
   /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
 
 /**
- * Returns a rule that treats a word matching `form` as the value of `meant`: a flag of the same command, or the start of another command.
+ * Returns a rule for an unexpected argument that matches the pattern `form`. The rule suggests putting `meant` before the argument. `meant`
+ * is either a flag of the running command, or the start of another command.
  */
 export function valueFor(form: keyof typeof WORD_FORMS, meant: string): StrayWordRule {
   return (word, command) => {
@@ -135,7 +136,7 @@ export function valueFor(form: keyof typeof WORD_FORMS, meant: string): StrayWor
   };
 }
 
-/** Suggests the command line that the user may have meant by an argument that the command does not accept. */
+/** Given an argument that the command does not accept, suggests the command line that the user may have meant. */
 export function suggestCall(
   { name, strayWords = [] }: { name: string; strayWords?: readonly StrayWordRule[] },
   word: string,

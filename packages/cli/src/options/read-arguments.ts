@@ -106,8 +106,8 @@ class ArgumentReader implements ReadArguments {
   }
 
   /**
-   * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. If `--prefix` has a value there, it is unclear whether the user
-   * means a key prefix or the other flag of that name, so a usage error asks which.
+   * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. If `--prefix` is given a value there, the value could be a key
+   * prefix or belong to the command's ordinary `--prefix` flag. A usage error then asks the user which was meant.
    */
   #readSwitch(widened: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
@@ -146,7 +146,7 @@ class ArgumentReader implements ReadArguments {
     if (other === undefined || before === undefined || behind === undefined) return;
     const index = this.given.indexOf(value);
     this.given[index] = { named, spelling, text: before };
-    // Only the last value of a repeated flag is used, so an earlier value must not set the timeline.
+    // If the flag is repeated, only its final value is used. An `@` in one of its earlier values must not set --timeline.
     if (this.given.findLastIndex((one) => one.named === named) !== index) return;
     const explicit = this.given.findLast((one) => one.named === other);
     if (explicit !== undefined && Number(explicit.text) !== Number(behind)) {
@@ -159,7 +159,7 @@ class ArgumentReader implements ReadArguments {
       });
       return;
     }
-    // The spelling includes the value, so that an error about the timeline shows the `@` that set it.
+    // Record the flag together with its value, so that an error about --timeline shows the `@` from which that option came.
     this.given.push({ named: other, spelling: `${spelling} ${text}`, text: behind });
   }
 

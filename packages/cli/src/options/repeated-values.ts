@@ -3,8 +3,8 @@ import type { Flag } from './flag.ts';
 import type { GivenValue } from './read-arguments.ts';
 
 /**
- * The value placeholders, such as `count` in `--limit <count>`, that mark a flag as one that only tunes a command. Such a flag may be
- * repeated without a warning.
+ * Value placeholders, such as `count` in `--limit <count>`. A flag with one of these placeholders only tunes a command, so repeating the
+ * flag causes no warning.
  */
 const TUNING = new Set(['count', 'bytes', 'size', 'duration', 'percent', 'level', 'cron', 'zone', 'port', 'host:port']);
 

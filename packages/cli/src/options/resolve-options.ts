@@ -24,7 +24,10 @@ export interface OptionSources {
   readonly given: readonly GivenValue[];
   readonly environment: Environment;
   readonly file: readonly FileValue[];
-  /** Removes quotes and blanks around a value. It is passed in, because it belongs to the core package, which help does not load. */
+  /**
+   * Removes quotes and blanks around a value. The function is passed in because it belongs to the core package, and help must not load that
+   * package.
+   */
   readonly read?: typeof readValue;
 }
 
@@ -34,11 +37,11 @@ export interface Setting {
   readonly source: SettingSource;
   /** Names the source in messages: `--bucket`, `ETCD_OPS_BUCKET` or `bucket (etcd-ops.yaml, line 3)`. */
   readonly origin: string;
-  /** The last value as given, including quotes and blanks around it. */
+  /** The value as the user wrote it, including quotes and blanks around it. For a repeated flag, this is the final value. */
   readonly written: string;
   /** The parsed value. It is absent if the value is invalid. */
   readonly value?: unknown;
-  /** The last value without surrounding quotes and blanks. It is absent if the value is invalid. */
+  /** Like `written`, but without surrounding quotes and blanks. It is absent if the value is invalid. */
   readonly text?: string;
   /** The value of a time, with its zone. */
   readonly time?: TypedTime;
@@ -194,7 +197,8 @@ function parseSetting(setting: Setting, texts: readonly string[]): Setting {
   const text = texts.at(-1)!;
   try {
     const values = texts.map((one) => flag.parse(one));
-    // A relative time such as `10m` gives a new result each time it is parsed. Use the same result that is shown to the user.
+    // A relative time such as `10m` gives a different result each time it is parsed. Parse it once, so that the command uses the time that
+    // is shown to the user.
     const time = flag.readTime?.(text);
     if (time !== undefined) return { ...setting, value: time.timeMs, text, time };
     // Repeated lists are joined; for any other flag the last value is used.

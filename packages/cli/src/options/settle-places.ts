@@ -23,10 +23,10 @@ const PLACES = [
 ] as const;
 
 /**
- * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value is read as a
- * local directory although it looks like a remote bucket, the function warns, and saves that bucket in `storeMistakenFor`. Earlier versions
- * read some values differently. The function reports a problem if they left backups in another directory, such as a literal `~/b`, and left
- * backups there.
+ * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. A value may look like a
+ * remote bucket but be read as a local directory. The function then warns, and saves the presumed bucket in `storeMistakenFor`. Earlier
+ * versions of etcd-ops resolved some values to a different directory, such as a literal `~/b`. If that directory contains backups, the
+ * function reports a problem.
  */
 export function settlePlaces(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,

@@ -4,7 +4,7 @@ import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { flagName, type Flags } from './define-command.ts';
 import type { Flag, SpecField } from './flag.ts';
 
-/** The words that turn a schedule off. All are accepted, because users know them from other settings. */
+/** The words that turn a schedule off. Several are accepted, because other settings use different words for "off". */
 const NEVER = /^(?:never|off|none|false)$/i;
 
 type Values = Record<string, unknown>;

@@ -18,8 +18,8 @@ export function understoodTime(
 }
 
 /**
- * Returns the time zone of the first time that the user typed, or else `TZ`. The system's time zone is ignored, so that the result is the
- * same on all hosts.
+ * Returns the time zone in which to show times. It is the zone of the first time value that the user typed, or else the zone in `TZ`. The
+ * system's time zone is ignored, so that all hosts show identical times.
  */
 export function zoneOfReader(
   options: Iterable<{ time?: TypedTime | undefined }>,

@@ -8,8 +8,8 @@ const NO_EMBEDDED_ETCD: LocalizedText = {
 const NO_CHUNKS: LocalizedText = { en: 'restore uploads nothing', zh: '恢复不上传任何内容' };
 
 /**
- * The flags of other backup tools that replay deltas through an embedded etcd. Like all flags in this file, they have no effect, and are
- * accepted so that existing scripts keep working. Each description explains why the flag is not needed.
+ * Flags with which other backup tools configure the embedded etcd that replays their deltas. Like all flags in this file, they have no
+ * effect, and are accepted so that existing scripts keep working. Each description explains why the flag is not needed.
  */
 export const embeddedEtcdFlags = {
   maxTxnOps: unneeded(NO_EMBEDDED_ETCD),

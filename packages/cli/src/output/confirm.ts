@@ -35,7 +35,7 @@ export async function confirm({
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
 }
 
-/** Returns whether the user can be prompted. This is needed for questions that --yes does not answer. */
+/** Returns whether the user can be prompted. Callers use this before asking a question for which --yes provides no answer. */
 export function canAsk({ yes }: { yes: boolean }): boolean {
   return !yes && isTerminal(process.stdin, process.stderr);
 }

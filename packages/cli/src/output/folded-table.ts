@@ -5,8 +5,8 @@ const GAP_WIDTH = 2;
 const LAST_WIDTH_MIN = 40;
 
 /**
- * Renders a table that is too wide for the terminal as several tables, one below the other. The first `keys` columns identify the row, and
- * are repeated in each table. Empty columns are omitted, and so are the empty rows of every table after the first.
+ * Renders a table that is too wide for the terminal as several tables, one below the other. The leftmost columns identify the row, and are
+ * repeated in each table. `keys` is the number of these columns. Empty columns are omitted. Empty rows are shown only in the top table.
  */
 export function renderFoldedTable(
   headings: readonly string[],

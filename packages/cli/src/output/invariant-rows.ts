@@ -12,8 +12,8 @@ import {
 const WHETHER = { en: 'whether ', zh: '' };
 
 /**
- * Returns a table row for each health check (invariant), with its state and description. `only` selects the checks that have one particular
- * state.
+ * Returns a table row for each health check (invariant), with its state and description. If `only` is given, only the checks in that state
+ * are included.
  */
 export function invariantRows(
   invariants: Invariants,

@@ -39,8 +39,7 @@ const READING_STORE: LocalizedText = { en: 'reading from the store', zh: '读取
 
 /** Returns the name of a phase for users. A phase without a name, such as one that a newer service reports, is shown by its ID. */
 export function phaseName(phase: string, bytesTotal: number): LocalizedText {
-  // The phase `store` means an upload, or reading from the store (`StoreProgress`). The total size tells them apart, because only an upload
-  // has one.
+  // The phase `store` can mean either uploading to the store or reading from it (`StoreProgress`). Only an upload has a known total size.
   if (phase === 'store' && bytesTotal === 0) return READING_STORE;
   return PHASE_NAMES[phase] ?? { en: phase, zh: phase };
 }

@@ -13,7 +13,7 @@ export interface ProgressOutput {
 const REDRAW_PERIOD_MS = 100;
 const JSON_PERIOD_MS = 1_000;
 const PLAIN_PERIOD_MS = 2_000;
-/** Before this time has passed, rate and ETA are too inaccurate to show. */
+/** How long a phase must run before its rate and remaining time are shown. Earlier estimates are too inaccurate. */
 const ETA_AFTER_MS = 500;
 /** The smallest number of bytes that is shown. Below it, the line shows only the phase, and the percentage if it is known. */
 const SHOWN_BYTES_MIN = 10_000;
@@ -27,7 +27,7 @@ const OUTAGE_TEXT = {
   zh: `存储不可用。恢复最多等待 ${OUTAGE_MINUTES} 分钟，存储可用后从中断处继续。`,
 };
 
-/** Several progress lines may share an output. For each output, this map has the line that was updated last. */
+/** Several progress lines may share one output stream. This map holds the most recently updated line of each stream. */
 const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
 
 /** Shows the phase, the amount of data, the rate and the remaining time of a command's work. */
@@ -51,7 +51,7 @@ export class ProgressLine implements Disposable {
     return latest.get(this.#output)?.line === this;
   }
 
-  /** When another progress line last updated this output, or -Infinity if this line has updated it since. */
+  /** The time of the most recent update of this output, if another progress line made that update. It is -Infinity if this line made it. */
   get othersUpdatedMs(): number {
     return this.isLatest ? -Infinity : (latest.get(this.#output)?.atMs ?? -Infinity);
   }

@@ -13,7 +13,7 @@ export interface Terminal {
 
 /**
  * Runs a prompt of the Clack library so that a line feed submits it, and Ctrl-D or the end of the input cancels it. By itself, Clack
- * ignores a line feed, and never returns in the other two cases, so the process would exit with code 0.
+ * ignores a line feed. It also never returns after Ctrl-D or the end of the input, so the process would exit with code 0.
  * @param joinsLines Treats several pasted lines as one answer, so that the rest of a secret reaches neither the next prompt nor the shell.
  */
 export async function runPrompt<Answer>(

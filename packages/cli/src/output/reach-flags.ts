@@ -4,14 +4,15 @@ import { flagsOf } from '../options/flag-index.ts';
 import { flagWords, withoutLogin } from '../options/flag-words.ts';
 
 /**
- * Matches the only flags that are kept in the commands that a daemon's alerts suggest. Users may paste those commands on hosts that do not
- * have the daemon's files or access to etcd.
+ * Matches the flags that work on any host. A daemon's alerts suggest commands with only these flags, because users may paste those commands
+ * on hosts that have neither the daemon's files nor access to etcd.
  */
 const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 
 /**
- * Returns the flags of the running command that locate the cluster and its backups, without passwords. A suggested command gets the flags
- * that its definition `inherits`, so that it can be pasted unchanged. Settings from environment variables are not repeated.
+ * Returns the flags of the running command that locate the cluster and its backups, without passwords. They are added to a suggested
+ * command, so that the user can paste it unchanged. `inherits` in the suggested command's definition selects which flags it gets. Settings
+ * from environment variables are not repeated.
  * @param advised The arguments of the suggested command.
  */
 export function reachFlags(advised: readonly string[], call = currentCall()): string[] {

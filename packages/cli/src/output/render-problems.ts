@@ -47,7 +47,7 @@ export function describeProblems(
   return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey, omitsCheck }));
 }
 
-/** Returns the verdict, and a paragraph for each problem. */
+/** Renders the overall health verdict, such as `WARNING`, and a paragraph for each problem. */
 export function renderProblems(
   name: string,
   problems: readonly DescribedProblem[],

@@ -125,8 +125,8 @@ export function replacementLines({
 }
 
 /**
- * Describes what the recovery will do to the cluster, for the confirmation prompt. The step `swap` installs the new data, and `put-back`
- * returns to the old data.
+ * Describes what the recovery will do to the cluster, for the confirmation prompt. The step `swap` replaces the members' data directories
+ * with the restored data. The step `put-back` reinstates the old data directories.
  */
 export function describeConsequence({ hosts, steps, absent, record }: RebuildPlan): LocalizedText {
   const names = hosts.map(({ name }) => name);

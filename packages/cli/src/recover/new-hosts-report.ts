@@ -12,8 +12,9 @@ const FILE_STATE_NOTES = {
 };
 
 /**
- * Returns the lines of a recovery plan about new hosts. They say which new members (`standIns`) replace lost ones, and which files, such as
- * certificates and manifests, are restored onto freshly installed hosts. A file that several hosts get is listed once.
+ * Returns the lines of a recovery plan that concern new hosts. The lines say which new members (`standIns`) replace lost members. They also
+ * list the files, such as certificates and manifests, that are restored onto freshly installed hosts. A file that is restored onto several
+ * hosts is listed once.
  */
 export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[] {
   const [newMembers, replaced] = [standIns.hosts, standIns.replaced].map((members) =>
@@ -58,7 +59,7 @@ export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] 
     : [];
 }
 
-/** Returns the `etcd-ops init` command with which a host continues these backups. */
+/** Returns the `etcd-ops init` command that sets up a host to continue backing up into this repository. */
 export function initLine(options: RepositoryOptions & { fromFile?: string }): string {
   const keys = ['storeEndpoint', 'storeRegion', 'storeAccount', 'storeAddressing', 'clusterName'] as const;
   const flags = keys.flatMap((key) =>

@@ -213,7 +213,7 @@ export const recoverCommand = defineCommand({
       const { runRecoverQuorum } = await import('./run-quorum.ts');
       return await runRecoverQuorum(options);
     }
-    // These two actions back up the running cluster, so they need the current state of the store, not an earlier version.
+    // These two actions back up the running cluster, so they drop --store-as-of and use the store as it is now.
     const { storeAsOf: _, ...present } = options;
     if (action === 'member') {
       const { runRecoverMember } = await import('./run-member.ts');

@@ -17,8 +17,8 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
 }
 
 /**
- * Restricts a flag of `recover cluster` to the command line. An environment variable or configuration file that is meant for `restore` must
- * not choose the state of a running cluster.
+ * Makes a flag of `recover cluster` valid only on the command line. An environment variable or configuration file may set the flag for
+ * `restore`, and that setting must not decide which state replaces a running cluster's data.
  */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return { section: 'point', ...flag, lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };

@@ -17,9 +17,9 @@ export interface Rehearsal {
 }
 
 /**
- * Tests whether a recovery over ssh would work, by planning `recover cluster` without applying it. The plan checks the logins, sudo, the
- * hosts' settings, their free space and the key of the backups.
- * @throws EtcdOpsError of that plan.
+ * Tests whether a recovery over ssh would work, by planning `recover cluster` without applying it. Planning checks the logins, sudo, the
+ * hosts' settings, their free disk space and the key that decrypts the backups.
+ * @throws EtcdOpsError if planning fails.
  */
 export async function rehearseOnHosts(
   options: RepositoryOptions & IdentityOptions & Partial<EtcdOptions> & SshOptions & { ssh: string[] },
@@ -41,8 +41,8 @@ export async function rehearseOnHosts(
       ...sshConnector(options),
       credentials,
       signal,
-      // A recovery would ask whether an unreachable host is shut down. In a drill, that question fails with its own error. Answering "no"
-      // instead would produce an error that suggests a real recovery without that host.
+      // A real recovery would ask the user whether an unreachable host is shut down. A drill throws a dedicated error instead of asking.
+      // Answering "no" would produce an error that wrongly suggests running a real recovery without that host.
       confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),

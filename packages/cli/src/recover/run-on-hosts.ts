@@ -67,7 +67,8 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   };
   await withHosts(options, async (context) => {
     await using plan = await planRebuild(request, context).catch(async (error: unknown) => {
-      // If there is nothing to resume, remove this machine's note about the recovery. It may have been finished from another machine.
+      // If there is nothing to resume, remove the recovery progress that is saved on this machine. Another machine may have finished the
+      // recovery.
       if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);
       throw error;
     });

@@ -40,8 +40,8 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
     };
-    // The plan has the kind `stop-first` in the first of the two runs. If its kind is `here`, the data directories are restored on this
-    // machine.
+    // The user runs this command twice. In the first run, the plan's `kind` is `stop-first`, because the old members must be stopped. If
+    // `kind` is `here`, the data directories are restored on this machine.
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );
@@ -55,8 +55,8 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
 }
 
 /**
- * Checks early, while the surviving members still run, that --start-files can be written, and prints the settings that had to be guessed.
- * Nothing is written, so the data directory, token and version are placeholders.
+ * Checks that the files of --start-files can be written, and prints the settings that had to be guessed. The check runs early, while the
+ * surviving members are still running. It writes nothing, so the data directory, token and version are placeholders.
  */
 function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig }: RecoverOptions): void {
   if (startFiles === undefined || newMembers === undefined) return;

@@ -27,8 +27,8 @@ const HEADINGS = [
 export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
-    // On a terminal, defragmentation is always offered, because the user sees how much space it would free before confirming. A scheduled
-    // job cannot decide that, so it must pass --defragment.
+    // On a terminal, defragmentation is always offered, because the user can see how much space it would free and then decide. A scheduled
+    // job cannot be asked, so it defragments only with --defragment.
     const isAsked = canAsk(options);
     const defragment = options.defragment || isAsked;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };

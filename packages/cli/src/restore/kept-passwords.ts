@@ -58,8 +58,8 @@ function readHash(username: string, dataDir: string): string {
 }
 
 /**
- * Reads a user's password from a file, and refuses one with surrounding whitespace. The password cannot be tested by a login, and a wrong
- * one would lock the user out after the restore.
+ * Reads an etcd user's password from a file, and refuses a password with surrounding whitespace. The password cannot be tested by logging
+ * in, and a wrong password would lock the user out after the restore.
  */
 async function readUser({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
   const password = (await readPassword({ username, passwordFile })).replace(/[\r\n]\s*$/, '');

@@ -41,8 +41,8 @@ import { describeBeforeDelete } from './before-delete.ts';
 type Output = 'table' | 'json';
 
 /**
- * The warning that clients' watches may miss changes, because the restore lowers the revision. In JSON it has a field of its own, because
- * programs may treat any entry of `warnings` as a failure.
+ * The warning that clients' watches may miss changes, because the restore lowers the revision. In JSON, this warning has a separate field
+ * and is not part of `warnings`. Programs may treat any entry of `warnings` as a failure.
  */
 interface WatchNote {
   staleWatches?: Warning | undefined;
@@ -163,7 +163,9 @@ export function emitFile(
   ]);
 }
 
-/** Reports a restore that an earlier, interrupted run had already completed. `finished` is the JSON result that it saved. */
+/**
+ * Reports a restore that an earlier run completed just before it was interrupted. `finished` is the JSON result that the earlier run saved.
+ */
 export function emitFinished(
   finished: Readonly<Record<string, unknown>>,
   startFiles: readonly StartFiles[],
@@ -216,7 +218,7 @@ const QUOTA_SOURCES: Record<DatabaseOutcome['quotaSource'], LocalizedText> = {
   default: { en: "etcd's default; no quota is recorded in the backups", zh: 'etcd 的默认值；备份中没有记录' },
 };
 
-/** The reasons for how much revision history the restored database keeps. */
+/** Texts that explain what determined the amount of revision history in the restored database. */
 const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
   all: { en: 'all history in the chosen full snapshot and its deltas', zh: '所选全量备份及其增量中的全部历史' },
   cluster: { en: 'as in the original cluster', zh: '与集群当时一致' },

@@ -105,7 +105,7 @@ export const restoreFlags = {
   initialClusterToken: { ...memberFlags.initialClusterToken, textOption: 'givenToken' },
   replace: boolean({
     section: 'member',
-    // In environment variables and configuration files, this name belongs to the flag of `mirror`.
+    // Accepted only on the command line. In environment variables and configuration files, this name sets a flag of `mirror` instead.
     lineOnly: true,
     conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
     en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data, and bumps the revision',

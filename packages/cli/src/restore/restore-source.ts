@@ -47,8 +47,8 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  // --safe-bump needs the highest revision of the cluster. With that flag, all captured changes are uploaded first, regardless of the point
-  // in time.
+  // --safe-bump needs to know the cluster's highest revision. With that flag, the daemon is asked to upload all captured changes, even
+  // those after the point in time that is restored.
   const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });

@@ -38,8 +38,8 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using old = await openStoppedMember(given.members[0]!, { isPreview });
-  // `planInPlace` computes the revision bump, so `safeBump` is disabled here. That computation needs all backups, which a preview does not
-  // read, so `plan` is disabled too.
+  // `safeBump` is turned off here, because `planInPlace` computes the revision bump itself. `plan` is turned off too, because `planInPlace`
+  // needs all backups, and a preview would not read all of them.
   const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
   await using source = await planSource({ ...options, ...bump }, signal);
   const inPlace = planInPlace(source, old, given);

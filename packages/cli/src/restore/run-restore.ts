@@ -37,7 +37,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   await using source = await planSource(options, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
-  // Warn that clients' watches may miss changes after the restore. A mirror's target is a second cluster, which has no clients yet.
+  // Warn that clients' watches may miss changes after the restore. Skip the warning when restoring the target of a mirror, because that new
+  // cluster has no clients yet.
   const staleWatches = options.forMirror === undefined ? staleWatchesWarning(source, asFlags) : undefined;
   if (toFile !== undefined) {
     const written = await withProgress(options.progress, (onProgress) =>
@@ -75,8 +76,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
 }
 
 /**
- * Returns the keys that are added at the end of a restore. They record the replication position, so that the mirror of this name can
- * continue from the restored state.
+ * Returns the keys that are added at the end of a restore. They record the replication position, so that the named mirror can continue
+ * replicating from the restored state.
  */
 async function lastKeysFor(
   name: string,
@@ -101,7 +102,7 @@ function withMemberNotes(source: PlannedRestore, members: MemberPlan, options: R
 function sameRevisionHints(planned: PlannedRestore, members: MemberPlan, options: RestoreOptions): Warning[] {
   const { fromFile, skipHashCheck, fromVersion, forMirror, keepPassword } = options;
   const file = fromFile === undefined ? undefined : { fromFile, skipHashCheck, fromVersion };
-  // The keys of a mirror and the passwords are part of the data that all members must share.
+  // All members must have identical data, including a mirror's position keys and the passwords from --keep-password.
   return sameRevisionWarnings(
     planned,
     members,

@@ -63,8 +63,8 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
 }
 
 /**
- * Confirms a pending retention change if `gc apply` has just applied the same rules. Otherwise the daemon, which still follows the old
- * rules, would remove the deletion marks that `gc apply` has set.
+ * Confirms a pending change of the retention rules if `gc apply` has just applied the new rules. Without the confirmation, the daemon would
+ * still follow the old rules, and would unmark the backups that `gc apply` has marked for deletion.
  */
 export async function confirmApplied(
   store: ObjectStore,

@@ -1,5 +1,5 @@
-// `gc --before` also affects the other stores of a cluster. A time is resolved to a revision separately in each store, because a copy may
-// have states after that time which the primary store has deleted or lost.
+// `gc --before` also affects the other stores of a cluster. The given time is resolved to a revision separately in each store. This is
+// needed because a copy may still hold backups from after that time that the primary store has deleted or lost.
 import { resolveCutoff, type ResolvedCutoff } from '@etcd-ops/actions/compact';
 import {
   isEtcdOpsError,
@@ -39,7 +39,10 @@ export async function resolveElsewhere(
   return await resolveCutoff({ store, inventory, identities }, target, signal);
 }
 
-/** Plans the deletion in another store. Returns undefined for an empty store, which may be a disk that is not mounted on this host. */
+/**
+ * Plans the deletion in another store. Returns undefined if that store is empty, because it may be on a disk that is not mounted on this
+ * host.
+ */
 export async function planElsewhere(
   store: ObjectStore,
   removal: Removal,

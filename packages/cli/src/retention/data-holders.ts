@@ -29,7 +29,7 @@ import { stateDirectory } from '@etcd-ops/daemon';
 /** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
 export interface Holder {
   kind: string;
-  /** Whether the location is part of the backups. If so, the deletion is incomplete. */
+  /** Whether the location is part of the backups. If so, `gc --before` has not deleted all backups from before the cutoff. */
   isBackup: boolean;
   text: LocalizedText;
 }
@@ -113,8 +113,9 @@ function inRepository(
 }
 
 /**
- * Lists the separate repositories of hosts with a diverged history. The cutoff cannot be applied to them, because their timelines are
- * numbered independently. Each of these repositories may also be the only backup of its host.
+ * Lists the separate repositories that hosts write to when their etcd history has diverged. The cutoff of `gc --before` cannot be applied
+ * there, because each repository numbers its histories (timelines) independently. Each of these repositories may also be the only backup of
+ * its host.
  */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>
@@ -171,8 +172,8 @@ async function inVersions(
 }
 
 /**
- * Checks the cluster's other stores for older data. A server whose address comes only from the cluster's record in the store is not
- * contacted. The record could be forged, and the server would receive the user's credentials.
+ * Checks the cluster's other stores for data from before the cutoff. A server is not contacted if its address comes only from the cluster's
+ * record in the store. The record could be forged, and the server would receive the user's credentials.
  */
 async function inOtherStores(looking: Looking): Promise<Holder[]> {
   const { options, spec, cutoff } = looking;
@@ -210,8 +211,8 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
 }
 
 /**
- * Returns whether a store has older data, or undefined if that is unknown. If `isPlanned` is true, data that the planned deletion will
- * remove is ignored.
+ * Returns whether a store has data from before the cutoff, or undefined if that is unknown. If `isPlanned` is true, data that the planned
+ * deletion will remove is ignored.
  */
 async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
   const found = await planElsewhere(store, looking);
@@ -224,8 +225,8 @@ async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boole
 }
 
 /**
- * Lists changes that were captured late. Only the user can know whether they happened before the cutoff, so they are reported without
- * making the command fail.
+ * Lists changes that the daemon captured with a delay, so that their exact time is unknown. Only the user can know whether they happened
+ * before the cutoff. They are therefore reported, but do not make the command fail.
  */
 function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
   if (uncertainTo === undefined) return [];

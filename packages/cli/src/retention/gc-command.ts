@@ -130,8 +130,8 @@ export const gcCommand = defineCommand({
 type GcCallOptions = OptionsOf<typeof gcFlags> & SavedOptions;
 
 /**
- * Applies the off-site copy's own retention policy, unless a flag sets a rule. The saved rules are for the primary store, and would delete
- * most of the copy.
+ * Applies the off-site copy's retention policy, unless a flag sets a retention rule. The ordinary rules in the configuration file are meant
+ * for the primary store, and would delete most of the copy.
  */
 function useRetentionOfCopy({ options, settings }: CallView<GcCallOptions>): GcCallOptions {
   const { offsite, destination } = options;

@@ -10,8 +10,8 @@ import { repositoryFlags } from '../options/repository-options.ts';
 export const protectFlags = {
   until: time({
     direction: 'future',
-    // The flag is accepted only on the command line. A setting `until` elsewhere may be meant for `pin`, and a lock that is set by mistake
-    // cannot be shortened.
+    // The flag is accepted only on the command line. An `until` in the environment or the configuration file may be meant for `etcd-ops
+    // pin`, and an object lock that is set by mistake cannot be shortened.
     lineOnly: true,
     defaultText: { en: "the bucket's default lock period, from now", zh: '从现在起 bucket 的默认锁定时长' },
     en: 'when the locks expire, such as 90d or 2027-06-30; without a point in time, applies to the newest state',

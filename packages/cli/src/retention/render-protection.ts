@@ -6,8 +6,8 @@ const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;
 
 /**
- * Renders a table that shows, for each range of revisions, how long the bucket's object locks protect it from deletion. Returns no lines
- * without locks.
+ * Renders a table that shows how long the bucket's object locks protect each range of revisions from deletion. Returns no lines if nothing
+ * is locked.
  */
 export function protectionLines(protection: Protection): string[] {
   if (protection.kind === 'unlocked') return [];
@@ -56,8 +56,9 @@ export function protectionLines(protection: Protection): string[] {
 }
 
 /**
- * Returns whether a range of revisions loses its protection more than a day before the lock on its newest object expires (`couldBeMs`).
- * This happens because a restore also needs the older full snapshot, whose lock expires first. A difference of a few hours is normal.
+ * Returns whether the object locks on a range of revisions end unusually early. `couldBeMs` is when the lock on the range's newest object
+ * expires. A restore also needs the full snapshot at the start of the range, whose lock expires sooner. A difference of a few hours is
+ * normal, so only more than a day counts as early.
  */
 function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
   return couldBeMs - untilMs > DAY_MS;

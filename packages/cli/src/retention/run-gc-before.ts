@@ -61,7 +61,8 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const { clusterName: cluster, output } = options;
   const target = await resolvePoint(moment, options);
   const store = await openChosenStore(options);
-  // The whole backlog is uploaded first, because older changes that are still in NATS would otherwise be uploaded after the deletion.
+  // Upload all captured changes before deleting. Otherwise changes from before the cutoff could still be in NATS, and be uploaded after the
+  // deletion.
   const backups = await listBackups(growingBackups(store, options, signal));
   const { inventory, identities } = backups;
   const isFlushed = backups.unstored === undefined;
@@ -132,8 +133,9 @@ function scopeFlags({ destination, keepOffsite, includeOffsite }: GcOptions): st
 }
 
 /**
- * Plans the deletion in the off-site copy if the user requests it, with --include-offsite or at a prompt that mentions the copy. `--yes` is
- * not enough, because it applied only to the primary store in version 0.7. An unreadable copy is skipped, and reported afterwards.
+ * Plans the deletion in the off-site copy if the user requests it, with --include-offsite or at a prompt that mentions the copy. `--yes`
+ * alone does not include the copy, because in version 0.7 that flag confirmed a deletion in the primary store only. An unreadable copy is
+ * skipped, and reported afterwards.
  */
 async function planOffsite(
   context: Removal & { options: BeforeOptions },
@@ -154,9 +156,9 @@ async function planOffsite(
 }
 
 /**
- * Deletes the older backups from the off-site store. It first copies the current backups to that store, for two reasons. The off-site store
- * then has the state that must be kept. And the copy fails if the off-site store holds the backups of another source, before anything is
- * deleted from it.
+ * Deletes the backups from before the cutoff in the off-site store. The current backups are copied to that store beforehand, for two
+ * reasons. First, the off-site store then has the state that must be kept. Second, if the off-site store holds backups from a different
+ * source, the copying fails before anything is deleted.
  */
 async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
   const { store: source, cluster, signal } = removing;
@@ -199,8 +201,8 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
 }
 
 /**
- * Refuses a time that is later than the end of the backups. With such a time, the newest backup would still be kept, although it may
- * contain the value that the user wants to erase.
+ * Refuses a --before time that is later than the end of the backups. The newest backup is always kept, so the value that the user wants to
+ * erase could remain in it.
  */
 function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: boolean): void {
   const endMs = isCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);

@@ -21,7 +21,10 @@ import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
 import { flagOfField } from '../options/spec-fields.ts';
 
-/** The minimum age at which an incomplete backup is deleted, because its upload may still be running. The service uses the same value. */
+/**
+ * The minimum age at which an incomplete backup is deleted. A newer one may still be uploading. The daemon's garbage collection uses this
+ * age too.
+ */
 export const ORPHAN_GRACE_MS = 86_400_000;
 
 /**
@@ -53,12 +56,13 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
   }
   const report = await applyCollection(collection, collecting);
-  // A failure to record the confirmation is ignored, because a full store rejects that write. `status` then continues to show the pending
-  // retention change.
+  // Ignore a failure to record that the new retention rules are confirmed, because a store without free space rejects that write. `status`
+  // then continues to show the retention change as pending.
   if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
-  // Also delete the records that describe the deleted backups, as the daemon does. Their deletion summaries contain key names.
+  // Also delete the records that describe the deleted backups, as the daemon does. Some of these records list the names of deleted etcd
+  // keys.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
     if (refusals.length === 0) throw error;
   });

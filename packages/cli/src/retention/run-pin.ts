@@ -60,7 +60,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
 }
 
 /**
- * Runs `etcd-ops unpin`: removes pins, so that retention applies again.
+ * Runs `etcd-ops unpin`: removes the protection (pin) from restore points, so that the retention policy can delete them again.
  * @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins.
  */
 export async function runUnpin(

@@ -25,7 +25,8 @@ const ACTIONS = ['create', 'revert', 'delete'] as const;
 
 /**
  * Renders the plan of `etcd-ops rollback`: the keys that it would create, revert and delete, with diffs and warnings. `continues` is set
- * when an interrupted rollback is resumed. `unpinnable` means that the current state cannot be pinned in the backups for an undo.
+ * when an interrupted rollback is resumed. `unpinnable` means that the backup of the current state cannot be protected from deletion
+ * (pinned) for undoing the rollback later.
  */
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
   const report = rollbackReportOf(result, style);
@@ -67,7 +68,7 @@ export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle
   ]);
 }
 
-/** Builds the report of an undelete, without the hints that do not apply to a rollback. */
+/** Builds the rollback's report by reusing the report of `undelete`, without the hints that do not apply to a rollback. */
 function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
   const report = reportOf(result, style);
   const { generated: _generated, ...hints } = report.texts.hints;

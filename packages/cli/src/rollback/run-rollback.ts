@@ -78,7 +78,7 @@ async function rollBack(
   });
 }
 
-/** Defaults to the last revision of a snapshot file if the user has specified no point in time. */
+/** If the source is a snapshot file and the user specified no point in time, selects the newest revision in the file. */
 async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSignal): Promise<RollbackCommandOptions> {
   const isNamed = options.lastChange || options.beforeDelete !== undefined || namesMoment(momentFields(options));
   if (isNamed || !namesFile(options)) return options;
@@ -87,8 +87,8 @@ async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSigna
 }
 
 /**
- * Asks for confirmation, and returns the request with the permissions that the user gave. Each kind of risky ("guarded") deletion, such as
- * that of volumes or namespaces, has a question of its own, which --yes does not answer.
+ * Asks for confirmation, and returns the request with the permissions that the user gave. A separate question is asked for each kind of
+ * risky ("guarded") deletion, such as deleting volumes or namespaces. --yes does not answer those questions.
  */
 async function askToWrite(
   result: RollbackResult,

@@ -12,7 +12,10 @@ import { type FileValue, invalidValueProblem } from '../options/resolve-options.
 import { didYouMean, nearestConfigKey } from '../options/unknown-names.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
-/** The maximum number of reported mistakes. Each one costs a search for a similar key, and a file with more is probably the wrong file. */
+/**
+ * The maximum number of reported mistakes. Each mistake triggers a search for a similar key, and a file with this many mistakes is probably
+ * not a configuration file.
+ */
 const PROBLEMS_MAX = 50;
 /** Parsing stops after this many top-level keys. No valid file has so many, and parsing the rest would take seconds. */
 const TOP_KEYS_MAX = 2_000;
@@ -128,7 +131,8 @@ interface FileEntry {
   texts: string[];
   where: string;
   /**
-   * The flag that this key sets, if the key's name can mean two flags and its value selects the less usual one. See `claims` in `FlagSpec`.
+   * Some configuration keys can set either of two flags, depending on the value. If the value selects the less usual flag, this is that
+   * flag. See `claims` in `FlagSpec`.
    */
   claimed: NamedFlag | undefined;
 }

@@ -61,8 +61,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Merges the status of one cluster with the restorer service's report on its backups. A deletion alarm pins the backup from before the mass
- * deletion, and is cleared when that pin is removed. The pins are stored only in the repository.
+ * Merges the status of one cluster with the restorer service's report on its backups. After a mass deletion of keys, an alarm protects
+ * (pins) the backup from before the deletion. The alarm is cleared when that pin is removed. Pins are stored only in the repository.
  * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorer service's report.
  */
 export function reportOf(

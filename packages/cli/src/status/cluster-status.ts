@@ -14,7 +14,7 @@ type ReportedCluster = StatusAnswer['clusters'][number];
 export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
   problems: DescribedProblem[];
   invariants: Invariants;
-  /** Difference between etcd's newest revision and the captured one, in revisions and seconds. */
+  /** How far the newest captured revision is behind etcd's newest revision, in revisions and in seconds. */
   lag?: { revisions: number; seconds: number };
   /** Messages in NATS that are not in the repository yet. */
   backlog?: { messages: number };
@@ -59,8 +59,9 @@ export function describeCluster(
 }
 
 /**
- * Removes expired and released pins from the deletion alarms. Such a pin keeps the backup from before a mass deletion.
- * @param pins The ids of the pins in the repository, if that was read.
+ * Updates the deletion alarms by removing references to pins that have expired or were released. An alarm's pin protects the backup from
+ * before a mass deletion of keys.
+ * @param pins The ids of the pins in the repository, if the repository was read.
  */
 export function withPinsLeft(
   standing: StandingAlarms,

@@ -29,7 +29,7 @@ export class DetailRows {
   /** Returns what a running daemon and the repository report. */
   live(): Row[] {
     const { position, next = {}, last } = this.#cluster;
-    // An older version of the restorer service reports only the position, so that is the fallback.
+    // Older versions of the restorer service report only `position`, so it is used if `durable` is missing.
     const stored = this.#cluster.durable ?? (position && { ...position, at: position.updatedAt });
     const texts = this.#texts;
     const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#at(stored.at));
@@ -96,8 +96,8 @@ export class DetailRows {
   }
 
   /**
-   * Describes the backlog in the event stream. The stream's size alone would mislead, because the last message stays in the stream after it
-   * has been uploaded.
+   * Describes the captured changes that are waiting in the NATS stream to be uploaded. The stream's size alone would be misleading, because
+   * the newest message stays in the stream even after its upload.
    */
   #waiting(): string {
     const { backlog, events } = this.#cluster;
@@ -106,8 +106,8 @@ export class DetailRows {
   }
 
   /**
-   * Counts the leases whose TTL is not in the backups yet, either because the TTL is still being requested from etcd (`ttlsAsked`), or
-   * because it is waiting in the NATS stream (`ttlsWaiting`). The second count is a few seconds old, so it is ignored when the stream is
+   * Counts the leases whose TTL is not in the backups yet. `ttlsAsked` counts the TTLs that are still being requested from etcd, and
+   * `ttlsWaiting` counts those that are waiting in the NATS stream. `ttlsWaiting` is a few seconds old, so it is ignored when the stream is
    * empty.
    */
   #ttls(): Row[] {
@@ -117,7 +117,10 @@ export class DetailRows {
     return ttlsAsked + inStream === 0 ? [] : [[this.#texts.rows.ttls, this.#texts.ttls(ttlsAsked, inStream)]];
   }
 
-  /** Describes the last full snapshot and delta. The repository takes precedence over task results, because it shows what exists now. */
+  /**
+   * Describes the most recent full snapshot and delta. The repository's contents take precedence over the results of the daemon's tasks,
+   * because the repository shows which backups exist now.
+   */
   #lastStored(): Row[] {
     const { repository } = this.#cluster;
     const texts = this.#texts;

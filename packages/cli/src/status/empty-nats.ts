@@ -21,7 +21,8 @@ export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
     await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });
     return (await (await bus.slowJsm()).streams.names().next()).length === 0;
   } catch {
-    // This user has no permission to list streams, or NATS is unreachable. The caller then reports the services' response.
+    // This user has no permission to list streams, or NATS is unreachable. The caller then reports the outcome of its status request
+    // instead.
     return false;
   }
 }

@@ -5,8 +5,8 @@ import { isInStore, stateDirectory } from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /**
- * Returns a warning for each state directory inside a directory of encrypted backups. It checks this host's state directory and the default
- * one.
+ * Returns a warning for each state directory that lies inside a directory of encrypted backups. Two locations are checked: this host's
+ * state directory, and the default state directory.
  */
 export function exposedStateNotes(clusterName: string, store: StoreSpec, stateDir: string): LocalizedText[] {
   if (store.provider !== 'Local') return [];

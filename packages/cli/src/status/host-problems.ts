@@ -11,7 +11,7 @@ import type { RepositoryReading } from './repository-status.ts';
 /**
  * Returns the problems that `status` can find on a host whose daemon is a standby or is down. `localSpec` is that daemon's configuration.
  * There are three kinds of problem:
- * - The daemon is fenced, which means that it has stopped writing to the repository. In this case the other two are not reported.
+ * - The daemon is fenced, which means that it has stopped writing to the repository. The problems below are then not reported.
  * - The daemon would not encrypt to all public keys (recipients) that the backups use.
  * - The backup of this host's files, such as certificates, has a problem.
  */
@@ -31,8 +31,9 @@ export async function findHostProblems(
 }
 
 /**
- * Returns a problem if this host's daemon was started to back up the cluster, but no longer lists it. This daemon's record in the
- * repository stays valid for a few minutes, so it does not show that the backups continue. Only a record from another host does.
+ * Returns a problem if this host's daemon was started to back up the cluster, but no longer lists the cluster. This daemon's record in the
+ * repository stays valid for a few minutes after that, so it does not prove that the backups continue. Only a record from another host
+ * proves that.
  */
 export async function findRemovedCluster(
   { cluster, status }: Pick<RepositoryReading, 'cluster' | 'status'>,
@@ -52,7 +53,7 @@ export function findWaitingStandby(stateDir: string): HealthProblem[] | undefine
 
 /** Returns a problem if this host's standby has exited, while another host backs up the cluster. */
 export function findStandbyProblems({ cluster, backups }: RepositoryReading, stateDir: string): HealthProblem[] {
-  // After a few minutes the repository reports this problem too, and it must not be listed twice.
+  // A few minutes after the standby exits, the check of the repository reports this problem too. Do not list it twice.
   if (!(backups instanceof EtcdOpsError) && backups.deadStandbys?.includes(hostname()) === true) return [];
   const isDown =
     readDaemonRecord(stateDir)?.isDeadStandby === true &&

@@ -12,7 +12,9 @@ import type { RepositoryReading } from './repository-status.ts';
 
 export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cert' | 'key'>;
 
-/** The maximum time since a working daemon last reached etcd. In a large fleet, etcd is polled only every one to two minutes. */
+/**
+ * How long ago a daemon may have last reached etcd and still be considered working. A large fleet polls etcd only every one to two minutes.
+ */
 const UNSEEN_MS_MAX = 180_000;
 
 /** Returns whether a daemon or fleet has renewed its record in the repository, and had a response from etcd shortly before that renewal. */
@@ -62,8 +64,8 @@ export async function membersFromHere(
   if (members !== undefined && answers.length > 0) {
     return members.facts.clusterId.toString(16) === recorded.clusterId ? await withBackupComparison(spec, members) : {};
   }
-  // No member responded. If a daemon on another host still reaches the members, this is assumed to be a firewall and not an outage. It does
-  // count as an outage if the user specified one of the members' endpoints.
+  // No member responded. If a daemon on another host still reaches the members, assume that a firewall blocks this host, and report no
+  // outage. If the user explicitly specified a member's endpoint, report an outage regardless.
   const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
   return isOutage ? { members } : {};
 }

@@ -12,8 +12,10 @@ const CONTROL_PLANE_PATHS = [
 
 /**
  * Returns a note for each Kubernetes cluster whose backups do not include the control plane's certificates and keys. This is not an alert,
- * because the user may keep those files elsewhere. `status` reads no etcd keys, so it assumes Kubernetes in two cases: this host backs up
- * the cluster and has a control plane installed, or the cluster is named `kubernetes`, which is the default of `init`.
+ * because the user may keep those files elsewhere. `status` reads no etcd keys, so it has to guess whether a cluster belongs to Kubernetes.
+ * It assumes so in two cases:
+ * - This host backs up the cluster, and has a control plane installed.
+ * - The cluster is named `kubernetes`, which is the default name in `init`.
  */
 export function missingFilesNotes(
   readings: readonly RepositoryReading[],

@@ -29,7 +29,10 @@ export function fitsScreen(text: string, { rows, columns }: Screen): boolean {
   return text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / columns)), 0) < rows;
 }
 
-/** Groups the problems by their cause. The most urgent group comes first, and begins with its most urgent and oldest problem. */
+/**
+ * Groups the problems by their cause, and sorts the groups with the most urgent first. Each group begins with its most urgent problem.
+ * Among equally urgent problems, the oldest comes first.
+ */
 export function groupByCause(problems: readonly FleetProblem[]): FleetProblem[][] {
   const ids: readonly string[] = PROBLEM_IDS;
   const sorted = problems.toSorted(

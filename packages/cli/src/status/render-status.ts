@@ -43,7 +43,7 @@ export interface RenderOptions {
 }
 
 const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
-/** Up to this many clusters are shown one by one on any screen. */
+/** If there are at most this many clusters, each is shown separately, regardless of the terminal's size. */
 const FEW_CLUSTERS = 3;
 
 /**
@@ -131,8 +131,8 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  // The checks with an unknown result are omitted if there is a critical problem. That problem explains most of them, and must stay on the
-  // screen.
+  // If there is a critical problem, do not list the health checks whose result is unknown. The critical problem explains most of the
+  // unknown results, and must not scroll off the screen.
   const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
   const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
@@ -169,8 +169,8 @@ function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderO
 }
 
 /**
- * Returns the warning that changes are missing from the backups. The warning comes from the daemon's record in the repository, so a live
- * report from the daemon overrides it.
+ * Returns the warning that changes are missing from the backups. The warning is derived from the daemon's record in the repository. If the
+ * daemon has just reported its status directly, that report takes precedence over the record.
  */
 function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
   const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
@@ -191,8 +191,8 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const warning = missingOf(cluster);
-  // If the daemon is late in renewing its record but the record is still valid, no warning is shown. The daemon's row already shows the age
-  // of its last report.
+  // If the daemon is late in renewing its record in the repository, but the record is still valid, no warning is shown. The table row about
+  // the daemon already shows when it last reported.
   const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
   // Only `changesNotStored` means that changes are certainly missing. The other warnings say that the daemon has not confirmed that the
   // backups are up to date.
@@ -229,8 +229,8 @@ function hasUnreadProofs({ backups, report }: HealthFacts): boolean {
 }
 
 /**
- * Describes the newest restorable point in time. The repository determines which revisions exist. For an idle cluster, the services supply
- * the later time at which etcd was still unchanged.
+ * Describes the newest restorable point in time. The repository determines which revisions exist. If etcd has had no writes since the
+ * newest revision, the services supply the latest time at which they saw etcd unchanged.
  */
 function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts, at: (time: string) => string): string {
   const { report, backups } = facts;

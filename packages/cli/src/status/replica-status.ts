@@ -10,7 +10,8 @@ export interface ReplicaStatus {
 }
 
 /**
- * Reads the lag of the secondary stores from their copy receipts in the primary store. This needs neither a daemon nor their credentials.
+ * Reads how far each secondary store lags behind. The lag comes from copy receipts, which are records of the most recent copy that are kept
+ * in the primary store. Reading them needs neither a daemon nor the secondary stores' credentials.
  */
 export async function readReplicas(
   store: ObjectStore,
@@ -45,7 +46,10 @@ export async function readReplicas(
   return status;
 }
 
-/** Updates the daemon's report with the copy receipts. Commands also make copies, so a receipt may be newer than the daemon's last copy. */
+/**
+ * Updates the daemon's report on secondary stores with the copy receipts, which record the most recent copy to each store. Commands also
+ * make copies, so a receipt may be newer than the daemon's report.
+ */
 export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
   return reported.map((one) => {
     const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === one.name) ?? {};

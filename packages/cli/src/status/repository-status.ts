@@ -37,7 +37,10 @@ export interface NewestObject {
   timeline: number;
   revision: number;
   bytes: number;
-  /** An RFC 3339 time. For a full snapshot, when the cluster was in that state; for a delta, when its last revision was captured. */
+  /**
+   * An RFC 3339 time. For a full snapshot, it is when the cluster was in the snapshot's state. For a delta, it is when the delta's final
+   * revision was captured.
+   */
   time?: string;
 }
 
@@ -83,7 +86,7 @@ export interface RepositoryReading {
   /** The fingerprints of the keys that can decrypt the newest full snapshot. */
   recipients?: readonly string[] | undefined;
   hasHostFiles?: boolean;
-  /** How long etcd had not responded to any active daemon. It is infinite if no daemon is active. */
+  /** How long it has been since etcd responded to an active daemon. It is infinite if no daemon is active. */
   etcdSilentMs?: number;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
@@ -119,8 +122,8 @@ export async function readRepository(
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
   const { place, store, inventory, proofs, standbys } = read;
-  // Measure how far this host's clock is ahead of the store's. The records carry the store's timestamps, so a running daemon's record could
-  // otherwise seem expired.
+  // Measure how far this host's clock is ahead of the store's clock. A daemon's record has a timestamp from the store, so without this
+  // correction a running daemon's record could seem expired.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
@@ -142,8 +145,8 @@ export async function readRepository(
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
-  // Detect a copy of the backups. It has the same cluster record as its source, but no record of a daemon. The copy destinations in the
-  // cluster record do not apply to it.
+  // Detect whether this store is a copy of another store. A copy has the original's cluster record, but no record of a daemon. The cluster
+  // record lists copy destinations, but those apply only to the original.
   const recorded =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
   const destinations = options.offsite === undefined ? recorded : [options.offsite];

@@ -118,7 +118,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     disk,
   };
   if (found.others !== undefined) say(found.others);
-  // A repository without backups is shown only if no daemon answered and there is no other cluster to suggest.
+  // A repository without backups is shown only if no daemon answered, and no other cluster exists that the user may have meant.
   const showsEmptyRepositories =
     answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
   const stored = found.readings.filter(
@@ -195,9 +195,9 @@ async function judgeAbsence({
 }: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean; isStandingBy?: true }> {
   // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
   if (options.storeAsOf !== undefined && readings.some(hasBackups)) return { problems: [], isFailure: false };
-  // A daemon that hangs still has a valid record for a few minutes, so the record alone does not show that it works.
+  // A hung daemon's record in the repository stays valid for a few minutes, so a valid record does not prove that the daemon works.
   const hangs = isFleet || (await readConnectionFile(stateDir)) !== undefined;
-  // A full disk is already reported as each cluster's problem, and the advice to start the daemon would be wrong.
+  // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
   if (hangs && disk !== undefined && isCriticallyFull(disk)) return { problems: [], isFailure: true };
   if (!hangs && !readings.some(isBackedUp)) {
     const waiting = findWaitingStandby(options.stateDir ?? options.daemonStateDir ?? stateDir);
@@ -230,7 +230,7 @@ function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
   });
 }
 
-/** Returns the error for a stopped daemon. It is printed last, so it repeats the command for the most urgent problem. */
+/** Returns the error for a stopped daemon. This error ends the output, so it repeats the command that fixes the most urgent problem. */
 function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
   const names = clusters.map(({ cluster }) => cluster).join(', ');
   const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
@@ -315,8 +315,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
 }
 
 /**
- * Checks whether the cluster was removed from this host's daemon. That daemon can then no longer be found by the cluster's name, so the
- * daemon in the configuration file is queried too.
+ * Checks whether the cluster was removed from this host's daemon. After a removal, a search by cluster name no longer finds the daemon. The
+ * daemon that the configuration file describes is therefore queried too.
  */
 async function askWhetherRemoved(reading: RepositoryReading, context: StatusContext): Promise<HealthProblem[]> {
   if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
@@ -338,7 +338,7 @@ async function reportedCluster(
   const { cluster: name, deletions } = given;
   const { store: _, ...own } = given;
   const found = context.readings.find(({ cluster }) => cluster === name);
-  // A store that the user did not specify may be accessible only to the services. If it cannot be read here, the services' report is used.
+  // If the user did not specify the store, only the services may have access to it. If this host cannot read it, use the services' report.
   const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
   const reading = isUsable === true ? found : undefined;
   const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;

@@ -11,9 +11,12 @@ import { storeSpec } from './store-spec.ts';
 export type EncryptionOptions = KeyOptions & { stateDir?: string };
 
 /**
- * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients come from the first available source: the
- * command's own settings, this host's daemon, the recipients in the store that the user's key can verify, or the unverified recipients in
- * the store.
+ * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients (public keys) come from the first of these
+ * sources that is available:
+ * 1. The command's settings.
+ * 2. This host's daemon.
+ * 3. The recipients recorded in the store that the user's key can verify.
+ * 4. The recipients recorded in the store, without verification.
  * @throws EtcdOpsError from the store or the keys; CONFIG_INVALID if the record contradicts the backups, or the keys are outdated.
  */
 export async function chooseEncryption(

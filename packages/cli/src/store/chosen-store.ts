@@ -70,7 +70,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
       remedy: NAME_DIRECTLY_REMEDY,
     });
   }
-  // The name of the off-site copy is accepted here only if a fleet has an ordinary destination with that same name.
+  // `OFFSITE` is the name that `init` gives to the off-site copy. Accept it here only if a fleet has an ordinary destination of that name.
   if (name === OFFSITE && !stored.spec.destinations?.some((one) => one.name === name && one.replica !== true)) {
     throw notInSettings(name, NAME_DIRECTLY_REMEDY);
   }
@@ -80,8 +80,8 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   };
   const chosen = storeOf(stored.spec, name, remedy);
   const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
-  // Refuse credential files that are inside the store. Credentials can refer to other files and servers, so an attacker who can write the
-  // record must not be able to supply the credentials too.
+  // Refuse credential files that are inside the store. Credentials can refer to other files and servers. An attacker who can forge the
+  // cluster's record in the store must therefore not be able to supply the credentials too.
   const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
   if (planted === undefined) return chosen;
   const message = {

@@ -50,8 +50,8 @@ export async function confirmRecipients(
     ...key.confirmed,
     ...named,
     ...derived.flatMap(({ recipients }) => recipients),
-    // The fingerprint's recipients are trusted only if they include the user's key. Otherwise a fingerprint from before a key rotation
-    // would bring back the old keys.
+    // The recipients that match the fingerprint are trusted only if they include the user's key. Otherwise a fingerprint from before a key
+    // rotation would bring back the old keys.
     ...(hasOwn(ofFingerprint) ? ofFingerprint : []),
   ];
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
@@ -62,15 +62,16 @@ export async function confirmRecipients(
   const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
   const known = hasOwn(authentic) ? authentic : key.confirmed;
   const kept = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
-  // The record may omit a recipient, as it does after the daemon's settings were edited. But if it omits the user's key, or all keys other
-  // than the user's, the recipients that were confirmed earlier are added back.
+  // The store's record may omit a recipient, for example after the daemon's settings were edited. That is accepted with two exceptions: the
+  // record omits the user's key, or it lists only the user's key. In those cases, the previously verified recipients are added back.
   const isEnough = hasOwn(kept) && (kept.length > 1 || known.every((one) => own.includes(one)));
   return { recipients: [...new Set([...kept, ...(isEnough ? [] : known), ...named])], secrets };
 }
 
 /**
- * For a user without a key or fingerprint, returns the recorded recipients that the latest full snapshot also has. Returns undefined if
- * that snapshot is unencrypted or missing. This detects a changed record, but authenticates nothing, because a manifest can be forged too.
+ * Chooses recipients for a user who has no key or fingerprint. Returns the recipients in the store's record to which the latest full
+ * snapshot is also encrypted. Returns undefined if that snapshot is unencrypted or missing. The comparison detects a changed record. It
+ * authenticates nothing, because the snapshot's manifest can be forged too.
  * @throws EtcdOpsError from the store.
  */
 export async function recipientsInUse(

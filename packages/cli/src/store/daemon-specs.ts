@@ -16,14 +16,16 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
 }
 
 /**
- * Removes from a cluster's configuration the paths that do not exist on this host, so that the user's environment variables apply instead.
+ * Removes file paths from a cluster's configuration if the files do not exist on this host. The user's environment variables then apply
+ * instead.
  */
 export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec {
   const store = withoutMissingCredentials(spec.store);
   if (tls === undefined || allExist(tls.caFile, tls.certFile, tls.keyFile)) {
     return { ...spec, store, ...(tls && { tls }) };
   }
-  // With certificates, an endpoint without a scheme used https. It must keep using https after the certificates are removed.
+  // An endpoint without a scheme means https while certificates are configured. It must keep using https after the certificates are
+  // removed.
   return { ...spec, store, endpoints: spec.endpoints.map((one) => (one.includes('://') ? one : `https://${one}`)) };
 }
 

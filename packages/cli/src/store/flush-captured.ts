@@ -5,8 +5,8 @@ import type { CapturedBy } from './request-flush.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 
 /**
- * Asks the daemon or fleet that writes this repository to upload its backlog, and returns what is still missing from the store. No flag
- * sets `capturedBy`: `resolveTarget` adds it to the options.
+ * Asks the daemon or fleet that writes this repository to upload the changes that it has captured. Returns what is still missing from the
+ * store. The option `capturedBy` identifies that daemon or fleet. It has no flag, and is set by `resolveTarget`.
  */
 export async function flushCaptured(
   { capturedBy, clusterName }: { capturedBy?: CapturedBy; clusterName: string },

@@ -18,8 +18,8 @@ export async function openGivenStore(
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<OpenedStore> {
   if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  // Show no progress for a command without a --progress flag, or by default with JSON output. A script may parse both output streams as
-  // JSON, and could not turn the progress off without that flag.
+  // Show no progress if the command has no --progress flag, because the user could not turn it off. With JSON output, progress is also off
+  // by default, because a script may parse both output streams as JSON.
   const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
   const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
   const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);

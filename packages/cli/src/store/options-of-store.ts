@@ -2,8 +2,8 @@ import { flagsOfStore, type StoreSpec } from '@etcd-ops/core';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
 /**
- * The options of a configured store. Its server-side encryption is kept in `configuredSse` and not in the option of --store-sse, because
- * `copy` would apply that option to its target too.
+ * The options of a configured store. The store's server-side encryption is kept in `configuredSse` instead of `storeSse`, because `copy`
+ * would apply `storeSse` to its target store too.
  */
 type StoreOptions = Omit<RepositoryOptions, 'clusterName'> & { configuredSse?: object };
 

@@ -44,8 +44,8 @@ interface MachineKeys {
 /** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
 export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, current: readonly string[]): boolean {
   const omitted = current.filter((one) => !used.includes(one));
-  // If the store lists a key that this machine has retired, the store's record is outdated, and not the machine. A machine keeps its
-  // retired private keys, which is how they are recognised.
+  // If the store lists a key that this machine has already replaced, then the store's record is outdated and the machine is up to date. A
+  // replaced key can be recognised because the machine keeps its private key.
   if (omitted.length === 0 || omitted.some((one) => held.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !held.includes(one));

@@ -41,8 +41,8 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
 }
 
 /**
- * Guesses a member's client URL from its peer URL, because versions up to 0.4 recorded only peer URLs. Members usually serve clients on the
- * same host, and all on the same port.
+ * Guesses a member's client URL from its peer URL, because versions up to 0.4 recorded only peer URLs. The guess combines the peer URL's
+ * host with the port of `endpoint`, because all members usually serve clients on the same port.
  */
 function guessClientUrl(peerUrl: string, endpoint: string): string[] {
   const [peer, own] = [URL.parse(peerUrl), URL.parse(endpoint)];

@@ -10,7 +10,7 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { describeStore } from './places.ts';
 
-/** etcd may still answer for this long after its stop was recorded. */
+/** How long etcd may keep responding after a recovery has recorded that it is stopping etcd. */
 const STOPPING_MS = 30_000;
 
 /**
@@ -30,7 +30,7 @@ export async function saveRecoveryNote(place: RepositoryOptions, record: HostRec
 
 /**
  * Returns the unfinished recovery of a cluster that this machine has started, or takes part in.
- * @param seenAt When etcd last responded. A later response shows that another machine has continued the recovery.
+ * @param seenAt When etcd last responded. If etcd responded after this recovery stopped it, another machine has continued the recovery.
  */
 export async function findRecovery(place: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
   const ofHost = await readHostRecovery(place.clusterName, Date.now());

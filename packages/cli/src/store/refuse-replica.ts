@@ -1,8 +1,8 @@
 import { EtcdOpsError, readReplicaReceipt, type ObjectStore } from '@etcd-ops/core';
 
 /**
- * Refuses to write a backup directly into an off-site copy. Otherwise, a backup of a cluster from a recovery drill could become the latest
- * state in the production cluster's copy.
+ * Refuses to write a backup directly into an off-site copy. Otherwise a recovery drill could back up its test cluster into production's
+ * off-site copy, where that backup would become the latest state.
  * @throws EtcdOpsError USAGE, or an error of the store.
  */
 export async function refuseReplica(store: ObjectStore, cluster: string): Promise<void> {

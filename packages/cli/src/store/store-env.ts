@@ -28,7 +28,7 @@ export function offerStoreVariables(variables: Readonly<Record<string, string>>)
   Object.assign(process.env, variables);
 }
 
-/** Sets each environment variable for a proxy or a CA that the user has not set, in upper or lower case. */
+/** Sets the given proxy and CA environment variables. A variable is skipped if the user has already set it, in upper or lower case. */
 export function offerNetworkVariables(variables: Readonly<Record<string, string>>): void {
   const given = new Set(Object.keys(process.env).map((name) => name.toUpperCase()));
   for (const [name, value] of Object.entries(variables)) {

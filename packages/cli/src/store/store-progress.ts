@@ -8,8 +8,8 @@ const SILENCE_MS_MAX = 2_000;
 const PAUSE_MS = 1_000;
 
 /**
- * Shows how many bytes were read from a store, once a command has used the store for two seconds without showing other progress. Listings,
- * searches and plans therefore need no progress reporting of their own.
+ * Shows how many bytes a command has read from a store. The display starts after the command has used the store for two seconds without
+ * showing other progress. Code that lists, searches or plans therefore does not have to report progress itself.
  */
 export class StoreProgress implements StoreMeter {
   readonly #newLine: () => ProgressLine;

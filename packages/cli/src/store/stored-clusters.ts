@@ -20,8 +20,8 @@ export interface StoreHost {
 }
 
 /**
- * The maximum number of folders that are checked for backups, at one request each. If a bucket has more folders, each is assumed to be a
- * cluster.
+ * The maximum number of folders that are checked for backups. Each check costs one request. If a bucket has more folders than this, every
+ * folder is assumed to hold a cluster's backups.
  */
 const FOLDERS_MAX = 32;
 const NAMES_SHOWN_MAX = 32;

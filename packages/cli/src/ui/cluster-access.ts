@@ -12,8 +12,8 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;
 
 /**
- * Determines from the console's flags how it may access a daemon's clusters. The result says whether it may write, which private keys it
- * has, and which flags it adds to the commands that it shows.
+ * Determines from the flags how the web console may access a daemon's clusters. The result says whether the console may write, and which
+ * private keys it has. It also lists the flags to add to the commands that the console displays.
  */
 export function clusterAccess(
   { allowWrites = false, writeClusters, writeUsername, writePasswordFile }: WriteOptions,

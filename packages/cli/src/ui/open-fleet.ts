@@ -47,7 +47,7 @@ export interface OpenedFleet {
   fleet: FleetConnection;
   /** The address of NATS, or the state directory. */
   place: string;
-  /** True for a daemon on this machine, which only its own user can query. */
+  /** True for a daemon on this machine. Only the operating-system user that runs the daemon can query it. */
   isDaemon: boolean;
 }
 
@@ -105,7 +105,8 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   return new DaemonClusters({
     bus,
     ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
-    // If other users can sign in to the console, it shows a running cluster only when its flags explicitly allow that.
+    // If other users can sign in to the console, it shows a live cluster only if the console was started with flags that explicitly allow
+    // it.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
     specOf: async (cluster) => {
       try {

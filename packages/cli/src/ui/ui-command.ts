@@ -54,8 +54,8 @@ export const uiCommand = defineCommand({
       zh: '查看运行中的集群并编辑其 key',
     },
   ],
-  // Use a daemon only while it is running. The console would fail with the state directory of a stopped daemon, although it can show the
-  // backups without one.
+  // Use a daemon only while it is running. Given the state directory of a stopped daemon, the console would fail. Without any daemon, the
+  // console can still show the backups.
   uses: ({ options }) => ({ ...sourceUses(options), needsRunningDaemon: true }),
   flagScopes: [KUBE_CONTEXT_SCOPE],
   strayWords: [valueFor('path', '--bucket')],
@@ -68,7 +68,7 @@ export const uiCommand = defineCommand({
 
 function sourceUses(options: OptionsOf<typeof uiFlags> & SavedOptions): Uses {
   if (isOn(options, 'nats')) return { fleet: 'all-clusters' };
-  // If other users can sign in to the console, it shows a running cluster only when its flags explicitly allow that.
+  // If other users can sign in to the console, it shows a live cluster only if the console was started with flags that explicitly allow it.
   const etcd = when(!isOn(options, 'accessFile'), 'if-named');
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   return { repository: 'finds', flushes: true, etcd, fleet: when(!bypassesDaemon(options), 'all-clusters') };

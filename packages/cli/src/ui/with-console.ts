@@ -7,7 +7,7 @@ import type { ConsoleOptions } from '../options/console-options.ts';
 import type { Beside } from '@etcd-ops/daemon';
 import { serveBesideDaemon } from '@etcd-ops/daemon/console';
 
-/** Serves the console of `--ui` while a daemon runs. If the console cannot start, the daemon uploads its last delta and stops. */
+/** Serves the console of `--ui` while a daemon runs. If the console cannot start, the daemon uploads its pending changes and stops. */
 export function withConsole(options: ConsoleOptions): Beside {
   return async (daemon, place, run) => {
     const ended = new AbortController();
@@ -37,8 +37,8 @@ export async function serveConsoleOf(
 }
 
 /**
- * Prints the console's one-time link. Unlike `etcd-ops ui`, it does not print a new link when the user presses Enter. A daemon may run in
- * the background, where reading the terminal would suspend it.
+ * Prints the console's one-time link. Unlike `etcd-ops ui`, a daemon does not print a new link when the user presses Enter. The daemon may
+ * be running in the background, and a background process is suspended if it reads from the terminal.
  */
 function printLink(link: string, flags: readonly string[] | undefined): void {
   process.stdout.write(`\n  ${link}\n\n`);

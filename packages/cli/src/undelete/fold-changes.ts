@@ -4,7 +4,7 @@ import { formatCount, renderTable, type Language } from '@etcd-ops/texts';
 export const UNFOLDED_ROWS_MAX = 15;
 const GROUPS_MAX = 8;
 const NAMES_MAX = 2;
-/** Names that exist in every namespace. They are avoided as examples in the summary, because they tell the user nothing. */
+/** Names of objects that exist in every namespace. The summary avoids using them as examples, because they tell the user nothing. */
 const STANDARD = new Set<string | undefined>(['default', 'kube-root-ca.crt']);
 
 const HEADINGS = { en: ['action', 'keys', 'kind', 'such as'], zh: ['操作', '数量', '类型', '例如'] };

@@ -22,7 +22,7 @@ import { UNDELETE_TEXTS } from './undelete-texts.ts';
 import { UrgentVolumes } from './urgent-volumes.ts';
 import { VOLUME_TEXTS } from './volume-texts.ts';
 
-/** The steps in which the commands `undelete` and `rollback` differ. */
+/** The steps that `undelete` and `rollback` each implement differently. */
 interface Steps<Request, Result> {
   prepare: (dialog: UndoDialog<Result>, permissions: { cancelDeletion?: true }) => Promise<UndoPlan<Request, Result>>;
   checkRegistry: CheckRegistry;

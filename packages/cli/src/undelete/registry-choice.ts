@@ -11,7 +11,7 @@ type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
 /** The options as they were typed, in which --registry-prefix may be missing. */
 export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { registryPrefix?: string[] };
 
-/** Checks that a plan is for the intended registry prefix. `hasWork` is true if the plan would write anything. */
+/** Checks that the planned writes use the Kubernetes key prefix that the user intended. `hasWork` is true if anything would be written. */
 export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
 
 class OtherRegistryChosen extends Error {
@@ -24,9 +24,9 @@ class OtherRegistryChosen extends Error {
 }
 
 /**
- * Runs `undelete` or `rollback` for one Kubernetes registry prefix. If several API servers share the etcd and no prefix is given, the user
- * chooses, and the command starts again. Without a terminal, /registry is used with a warning, or the command fails if the deletion was
- * under another prefix.
+ * Runs `undelete` or `rollback` for one Kubernetes key prefix, such as /registry. If several API servers share the etcd and no prefix is
+ * given, the user is asked to choose one, and the command starts again. Without a terminal, the command uses /registry and prints a
+ * warning. It fails instead if the deletion happened under a different prefix.
  */
 export async function withChosenRegistry<Typed extends { registryPrefix?: string[]; yes: boolean; plan: boolean }>(
   typed: Typed,
@@ -37,7 +37,8 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     if (others === undefined || isSettled) return;
     isSettled = true;
     if (canAsk(typed)) return await ask(others);
-    // The plan is for the wrong prefix if it misses the newest deletion, or if it would report success while the namespace stays deleted.
+    // The selected prefix is wrong if the newest deletion happened under another prefix. It is also wrong if the command would report
+    // success while the namespace stays deleted.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
     if (isWrong && !typed.plan) {
       throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });

@@ -27,7 +27,7 @@ const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
 type Waiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'leftOut'>;
 
-/** Names the namespaces that are still being deleted, and says what that means for a plan. */
+/** Lists the namespaces that are still being deleted, and says how they affect the objects that the command would restore. */
 export function namespaceLines(result: Waiting, style: Style): string[] {
   if (result.terminating === undefined) return [];
   const [texts, names] = [TEXTS[style.language], result.terminating.join(', ')];

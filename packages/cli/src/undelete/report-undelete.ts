@@ -27,7 +27,7 @@ export interface ReportStyle {
 const ROWS_MAX = 40;
 const EXAMPLES_MAX = 3;
 const DELETIONS_MAX = 5;
-/** Maps each reason for leaving a key out to the value of --accept that overrides it. */
+/** Maps each reason for not restoring a key to the --accept value with which the user can restore the key anyway. */
 const RISKS: Readonly<Record<string, string>> = {
   'encryption-key': 'encryption-key',
   'api-version': 'api-version',
@@ -99,8 +99,9 @@ export function when(
 }
 
 /**
- * Renders the plan of `undelete`, which writes the keys in `returns` and skips those in `leftOut`. The number of keys that already exist
- * (`present`) includes namespaces that the user did not ask for, so it is shown only with --show-all, or if there is nothing to write.
+ * Renders the plan of `undelete`, which writes the keys in `returns` and skips those in `leftOut`. `present` is the number of keys that
+ * already exist. That number includes namespaces that the user did not ask for. It is therefore shown only with --show-all, or if there is
+ * nothing to write.
  */
 export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
@@ -114,8 +115,8 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     guessedTtlLines(returns, report),
     ...guardParagraphs(result, report),
     [texts.total(returns.length, returns.length === 0 || style.showAll ? present : 0, leftOut.length)],
-    // If there is nothing to write, no outcome is printed later, so the plan itself must mention the keys whose newer values are not
-    // reverted.
+    // Some keys have been changed since the selected point in time, and are not reverted. The final report normally mentions them. If there
+    // is nothing to write, no final report is printed, so they are mentioned here.
     returns.length === 0 ? stayChangedLines(result, report) : [],
   ]);
 }

@@ -13,8 +13,8 @@ type Volumes = NonNullable<VolumeReport['volumes']>;
 const objectName = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
 
 /**
- * Renders the part of an undelete or rollback plan about PersistentVolumes. It comes first, and is never truncated. A volume is
- * `endangered` if Kubernetes is about to delete its disk, and `kept` if the reclaim policy Retain protects it.
+ * Renders the section about PersistentVolumes in the preview of an undelete or rollback. This section comes first, and is never truncated.
+ * A volume is `endangered` if Kubernetes is about to delete its disk, and `kept` if the reclaim policy Retain protects it.
  */
 export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
   const texts = VOLUME_TEXTS[naming.language];

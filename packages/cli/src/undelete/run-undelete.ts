@@ -54,8 +54,8 @@ async function undelete(
 ): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  // An argument such as `deploy` may be a key or a Kubernetes kind. A key that the user wants to undelete no longer exists, so the history
-  // is searched for it instead of the current keys.
+  // An argument such as `deploy` may be an etcd key or a Kubernetes kind. To decide, look for a key of that name in the history. The
+  // current keys would not help, because a key that needs undeleting no longer exists.
   const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);

@@ -15,8 +15,8 @@ type Options = WriterNames &
   Partial<Pick<UndoCommandOptions, 'allowOtherCluster' | 'cancelDeletion' | 'orphans'>>;
 
 /**
- * The terminal dialog about PersistentVolumes whose disks are about to be deleted. It asks to keep them before the plan of an undelete or
- * rollback is shown, and records the outcome for the final report.
+ * The terminal dialog about PersistentVolumes whose disks are about to be deleted. Before an undelete or rollback shows its planned
+ * changes, the dialog asks the user whether to keep these volumes. It records the outcome for the final report.
  */
 export class UrgentVolumes implements VolumeDialog<Planned> {
   readonly #options: Options;
@@ -39,8 +39,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
       what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
       yes: options.yes,
     });
-    // A pending deletion is normally cancelled later, so that the next plan still shows it. It is cancelled now only if a terminating
-    // namespace would otherwise delete the volume.
+    // A pending deletion is normally cancelled later, so that it is still listed when the planned changes are shown again. It is cancelled
+    // now only if a terminating namespace would otherwise delete the volume.
     const cancelDeletion = options.cancelDeletion === true && planned.terminating !== undefined;
     return { ...allowed, cancelDeletion };
   }
@@ -64,8 +64,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   /**
-   * Adds to the result what happened before the final plan was made, and is no longer visible in the cluster. That is the volumes that had
-   * been released, the retained volumes outside the selection, and the cancelled deletions.
+   * Adds to the result what happened before the final plan was computed, because the cluster no longer shows it. This covers the volumes
+   * that had been released, the volumes outside the user's selection that were retained, and the deletions that were cancelled.
    */
   complete<Result extends VolumeReport>(result: Result): Result {
     const { volumes: planned = [], pendingDeletions: open = [] } = result;

@@ -38,7 +38,8 @@ export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'tabl
 export async function fleetWarnings({ settings, clusters }: Fleet): Promise<LocalizedText[]> {
   const found = await Promise.all(
     clusters.map(async (spec, index) => {
-      // Two clusters with a shared endpoint are reported once. A file that several clusters use is reported under the first of them.
+      // If two clusters share an endpoint, the pair is reported once. A problem with a shared file is reported for the first cluster that
+      // uses it.
       const shared = sharedEndpoints(spec, clusters.slice(0, index));
       const files = await clusterFileWarnings(spec);
       return { name: spec.name, shared, files };

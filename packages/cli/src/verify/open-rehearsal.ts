@@ -32,8 +32,8 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   return rehearseRecovery({
     etcds,
     isRequired: true,
-    // The data is treated as secret whenever the user provides a private key, even if the cluster's record says that it is unprotected.
-    // That record may be forged.
+    // Treat the restored data as secret whenever the user provides a private key. The cluster's record in the store may say that the data
+    // is unprotected, but that record could be forged.
     isOpen:
       (options.identityFile ?? options.identityCommand) === undefined &&
       stored?.spec !== undefined &&

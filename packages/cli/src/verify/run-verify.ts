@@ -52,14 +52,15 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const identities = await identitiesOf(options);
   await using adopted = await adoptedFor(read, options, signal);
   const { store } = adopted ?? read;
-  // A hold is a marker that keeps retention from deleting backups while they are read. In a read-only store, only retention's grace period
-  // protects them. The backups of another tool (`foreign`) get no hold, because that tool would ignore it.
+  // A hold is a marker that keeps garbage collection from deleting backups while they are read. A read-only store accepts no hold, so there
+  // the backups are protected only by the grace period before deletion. The backups of another tool (`foreign`) get no hold, because that
+  // tool would ignore it.
   const isHeld = depth !== 'quick' && read.foreign === undefined;
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
     : undefined;
-  // Objects may have been marked for deletion before the hold was written. If such an object is gone, the verification lists the store
-  // again.
+  // Garbage collection may have marked objects for deletion before the marker that protects them (the hold) was written. If one of those
+  // objects disappears, the verification lists the store again.
   const { inventory } = isHeld
     ? {
         inventory: { ...read.inventory, retention: await readRetentionRecords(store, options.clusterName, { signal }) },
@@ -94,7 +95,10 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   }
 }
 
-/** Sets the options that --boot and --then imply. By default only the newest chain is restored, because restoring all chains is slow. */
+/**
+ * Sets the options that --boot and --then imply. By default only the newest full snapshot and its deltas are restored, because restoring
+ * all backups is slow.
+ */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {
@@ -217,7 +221,7 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   const { code, what } = FAILURES[verdict];
   const count = findings.filter(({ kind }) => kind !== 'note').length;
   if (verdict === 'partial' && findings.every(({ kind, id }) => kind === 'note' || id === 'unreadable')) {
-    // Scripts rely on this error code, but its default explanation does not fit a missing key, so the cause is set here.
+    // Scripts rely on this error code. Its standard explanation is wrong when the cause is a missing key, so a specific cause is set here.
     throw new EtcdOpsError(code, {
       message: { en: `The backups of ${cluster} cannot be read here`, zh: `在此处无法读取 ${cluster} 的备份` },
       cause: new Error('They are encrypted, and none of the given keys can decrypt them.'),
