@@ -43,13 +43,13 @@ export interface CollectReport {
   /** The number of marked backups that are due for deletion but still being read. */
   held: number;
   /**
-   * Details of the backups that `held` counts: since when the first has been due for deletion, how many are full snapshots, and one of
-   * their readers.
+   * Details of the backups that `held` counts. `since` is the earliest time at which one of them became due for deletion. `fulls` is the
+   * number of full snapshots among them, and `by` names one of their readers.
    */
   blocked?: { since: string; fulls: number; by: string };
-  /** Objects that the store refused to delete, now or recently; deletion is retried later. */
+  /** The objects that the store refused to delete, in this run or a recent one. A later run tries to delete them again. */
   refused: { count: number; problems: { key: string; problem: string }[] };
-  /** Restorable ranges that are lost once all planned removals are done. */
+  /** The revision ranges that can no longer be restored after all planned deletions are done. */
   lost: { timeline: number; from: number; to: number; fromTime?: string; toTime?: string }[];
   /** The number of temporary files and partial uploads of crashed processes that were removed. */
   swept: number;
@@ -75,9 +75,9 @@ export interface DecisionSummary {
 const SHOWN_MAX = 20;
 
 /**
- * Applies the retention policy to a cluster's backups, in two phases. Expired backups are first *marked* in the store. A later run removes
- * them, once the grace period is over and no reader holds them. The marks are the only state between runs, so after a crash the next run
- * plans again from a fresh listing.
+ * Applies the retention policy to a cluster's backups, in two phases. One run *marks* the expired backups in the store. A later run deletes
+ * the marked backups, once their grace period is over and no process is reading them. The marks are the only state that is kept between
+ * runs, so after a crash the next run simply lists the store and starts again.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, CONFIG_INVALID, CANCELLED; objects deleted before the error stay deleted.
  */
 export async function collectGarbage(options: CollectOptions): Promise<CollectReport> {

@@ -19,9 +19,9 @@ export interface CopyTaskOptions {
 const KEYS_MAX = 8;
 
 /**
- * Copies the backups that are missing in a destination (a secondary store), and then applies the destination's retention policy. Objects
- * that this policy would remove are not copied. Pins are copied only if the destination is an off-site copy (`replica`), because a pin
- * makes the destination keep backups that may be large.
+ * Copies missing backups to a destination (a secondary store), and then applies the destination's retention policy. Objects that this
+ * policy would remove are not copied. A pin protects backups from deletion, so it can make the destination keep a lot of data. Pins are
+ * therefore copied only if the destination is an off-site copy (`replica`).
  * @throws EtcdOpsError from `copyRepository` or `collectGarbage`. Objects that were copied before the error stay in the destination.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {

@@ -29,8 +29,8 @@ import { garbageCollectorSettings, type GarbageCollectorSettings } from './setti
 
 const NAME = 'garbage-collector';
 /**
- * The maximum number of attempts of a copy task. The attempts and their pauses take 15 minutes, so a shorter outage of a store is not
- * reported.
+ * The maximum number of attempts of a copy task. The attempts and their pauses take 15 minutes in total. A store outage of less than 15
+ * minutes is therefore not reported.
  */
 const COPY_ATTEMPTS_MAX = 20;
 const KINDS = ['full', 'delta', 'leases', 'summary', 'orphan', 'damaged'] as const;
@@ -83,13 +83,13 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
     context,
     kind: 'copy',
     concurrencyMax: settings.copyConcurrencyMax,
-    // If a destination refuses copies, only the first task fails for good and becomes a dead letter. The next task is retried until it
-    // succeeds, and the status shows its newest failure. Otherwise a new dead letter would be added every 15 minutes.
+    // While a destination refuses copies, only one task gives up and is recorded as permanently failed (a dead letter). The task after it
+    // is retried until it succeeds, and the status shows its newest failure. Otherwise a new dead letter would be added every 15 minutes.
     attemptsMax: (lastDone) => (lastDone?.ok === false ? Infinity : COPY_ATTEMPTS_MAX),
     async handler({ cluster, destination: name }, taskContext) {
       const spec = context.clusters.get(cluster);
       const destination = spec?.destinations?.find((one) => one.name === name);
-      // The destination was removed from the spec, or the cluster from the fleet, while the task waited.
+      // While the task was queued, the destination was removed from the cluster's spec, or the cluster was removed from the fleet.
       if (spec === undefined || destination === undefined) return { changed: false };
       try {
         const [source, target] = [await context.openStore(spec.store), await context.openStore(destination.store)];
@@ -137,7 +137,7 @@ class Collector {
     this.#sweep = new AbandonedSweep(this.#logger);
   }
 
-  /** Returns the retention policy in effect. While a retention change is pending, it keeps more than the policy in the spec. */
+  /** Returns the retention policy in effect. While a retention change is pending, that policy keeps more backups than the spec asks for. */
   async settleRetention(
     spec: ClusterSpec,
     { store, signal }: { store: ObjectStore; signal: AbortSignal },
@@ -150,8 +150,8 @@ class Collector {
   }
 
   /**
-   * Extends the object locks, and then applies retention. The locks come first, so that retention finds each full snapshot locked for as
-   * long as its deltas. If the locks cannot be extended, retention still runs. The task then fails, because the backups are less protected
+   * Extends the object locks, and then applies retention. With this order, each full snapshot is already locked for as long as its deltas
+   * when retention runs. If the locks cannot be extended, retention still runs. The task then fails, because the backups are less protected
    * than configured.
    */
   async run(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
@@ -265,9 +265,9 @@ function observe(metrics: GcMetrics, cluster: string, report: CollectReport): vo
 }
 
 /**
- * Extends object locks, so that every object that a restore point depends on is locked for as long as the restore point itself. Returns the
- * number of extended locks.
- * @throws EtcdOpsError when the store has no locks, or refuses to extend one. The other locks are still extended.
+ * Extends the object locks in the store. Restoring a point in time needs several objects, and none of them may be unlocked before the
+ * backup of that point in time is. Returns the number of extended locks.
+ * @throws EtcdOpsError when the store has no locks, or refuses to extend a lock. The other locks are still extended.
  */
 async function keepLocked(
   store: ObjectStore,

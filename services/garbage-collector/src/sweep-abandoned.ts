@@ -2,15 +2,15 @@ import { clusterPrefix, describeError, isEtcdOpsError, type ObjectStore } from '
 import type { Logger } from '@etcd-ops/service-kit';
 
 /**
- * The interval between two searches for leftovers, unless `olderThanMs` is shorter. Leftovers cost storage but do no harm, so a rare search
- * is enough.
+ * The interval between two searches for files that crashed processes left behind. If `olderThanMs` is shorter, it is used instead. These
+ * files cost storage but do no harm, so a rare search is enough.
  */
 const SWEEP_PERIOD_MS = 3_600_000;
 
 export interface SweepRequest {
   store: ObjectStore;
   cluster: string;
-  /** The minimum age of a leftover. Anything younger may belong to a running upload. */
+  /** The minimum age of the files to remove. A newer file may belong to an upload that is still running. */
   olderThanMs: number;
   nowMs: number;
   signal: AbortSignal;

@@ -15,7 +15,7 @@ type Compaction = NonNullable<ClusterSpec['compaction']>;
 export interface HistoryFacts {
   /** The newest revision. */
   head: number;
-  /** The newest revision that is backed up. Undefined if no backup continues into the cluster's present history, as after a restore. */
+  /** The newest revision that is backed up. It is undefined if no backup belongs to the cluster's current history, as after a restore. */
   stored: number | undefined;
   /** The newest revision known to be older than `keepMs`; undefined when none is. */
   aged?: number | undefined;
@@ -58,8 +58,8 @@ export interface CompactOptions {
 }
 
 /**
- * Compacts the history of etcd that the cluster's spec does not keep. Returns the new compact revision, or undefined if there is nothing to
- * compact.
+ * Compacts etcd, which discards the old revisions that the cluster's spec does not ask to keep. Returns the new compact revision, or
+ * undefined if there is nothing to compact.
  */
 export async function compactHistory(
   cluster: EtcdCluster,

@@ -2,7 +2,7 @@ import type { MemberView } from '@etcd-ops/actions/defrag';
 
 /** Which members may be asked for a hash now. */
 export type WitnessPlan =
-  /** The members have cached a hash during a compaction. Requesting a cached hash costs nothing, so every member that has one is asked. */
+  /** Members have cached a hash during a compaction. A cached hash costs nothing to request, so all of these members are asked. */
   | { kind: 'free'; members: MemberView[] }
   /** One follower computes a hash by reading all its data, and answers no other request meanwhile. */
   | { kind: 'scan'; member: MemberView }
@@ -27,9 +27,9 @@ const SCAN_EVERY_MS = 3_600_000;
 const MEMBERS_MIN = 3;
 
 /**
- * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. A full scan, which is a HashKV call
- * over all data, blocks the member that computes it. A full scan therefore runs at most once an hour, on a follower of a healthy cluster
- * with at least three members, and only if no hash from a compaction is available.
+ * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. Without a cached hash, a member must
+ * scan all its data, and is blocked meanwhile. This full scan is therefore used only if no hash from a compaction is available. It runs at
+ * most once an hour, on a follower of a healthy cluster with at least three members.
  */
 export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const { members, compactRevision, lastCompactRevision, lastScanMs, nowMs, mode } = input;

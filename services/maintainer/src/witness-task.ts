@@ -53,8 +53,8 @@ export function createWitnessMetrics(metrics: Metrics) {
 }
 
 /**
- * How long to wait for a compaction to finish. etcd continues to compact in the background after it has set the compact revision. A member
- * that is asked for a hash before it has finished scans all its data.
+ * How long to wait for a compaction to finish. etcd continues to compact in the background after it has set the compact revision. If a
+ * member is asked for a hash during that time, it has to scan all its data.
  */
 const COMPACTION_MS = 60_000;
 
@@ -111,7 +111,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     });
     if (record !== undefined) collected.push(record);
   }
-  // A new timeline began in the meantime, so the hashes could belong to either timeline.
+  // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new history.
   if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
   const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
@@ -145,7 +145,7 @@ async function requestWitness(
   try {
     const member = memberOf(etcd, view);
     const answer = await member.hashKV(revision, revision === 0 ? { signal: call.signal } : call);
-    // The history is checked after the hash was read. A member that has the captured rows now also had them when it computed the hash.
+    // Check the history after reading the hash. If the member has the captured changes now, it also had them when it computed the hash.
     const history = await checkHistory(member, options);
     if (history !== 'same') {
       logger.warn(
@@ -197,9 +197,9 @@ const HISTORY_MISMATCH: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>
 };
 
 /**
- * Checks whether a member's history continues the current timeline. After a restore that keeps the ids, the member has a diverged history,
- * which the watcher may not have detected yet. If the member's hashes were stored under the old timeline, they would cause a false report
- * of corruption.
+ * Checks whether a member's history continues the history that is being backed up (the current timeline). A restore can keep the cluster
+ * and member ids, so the watcher service may not yet have noticed that the history has diverged. Storing the member's hashes under the old
+ * timeline would then cause a false report of corruption.
  */
 async function checkHistory(
   member: EtcdMember,

@@ -18,7 +18,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
 /**
- * Retry settings for a NATS leader election, during which NATS does not respond. The restorer retries, so that the client does not have to
+ * Retry settings for a NATS leader election, during which NATS does not respond. This service retries, so that the client does not have to
  * repeat its request.
  */
 export const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
@@ -85,9 +85,9 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
 }
 
 /**
- * Records a job and then queues its task. With this order, a job id that was returned can always be looked up. The task is the message for
- * a worker, and the job is the record that clients poll. `bus` is the NATS connection for the task, and `ops` is the connection to the NATS
- * account that clients use.
+ * Records a job and then queues its task. The job is the record that clients poll, and the task is the message for a worker. Because the
+ * job is recorded first, a client can always look up the job id that it receives. `bus` is the NATS connection for the task, and `ops` is
+ * the connection to the NATS account that clients use.
  */
 export async function queue(
   task: TaskInput,

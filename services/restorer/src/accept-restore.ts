@@ -27,7 +27,7 @@ import { findSharedTargets } from './shared-targets.ts';
  * later replies.
  */
 const WAIT_MS_MAX = 270_000;
-/** The time added to the reply timeout for queueing the task, or for reading the state of its job one last time. */
+/** Extra time in the reply timeout. It is used to queue the task, or to read the job's state once more before replying. */
 const SPARE_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
 const NOT_AWAITED =
@@ -85,8 +85,8 @@ export async function acceptRestore(
   try {
     await record.begin(request, zone, signal);
     checked = await preflightAfterFirstFull(request, host, record, signal);
-    // Check again for a repeated request, because another restorer may have received the same request meanwhile. If both restorers still
-    // queue it, NATS drops the second task as a duplicate.
+    // Check again for a repeated request, because another instance of this service may have received the same request meanwhile. If both
+    // instances still queue a task, NATS drops the second task as a duplicate.
     const overtaken = await answerRepetition();
     if (overtaken !== undefined) return overtaken;
     await record.queue(checked.task, signal);

@@ -5,12 +5,13 @@ import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
 
 /**
- * The limits of the interval between two searches for forgotten clusters. The interval starts short, because the writer records of a lost
- * machine appear active for a minute, so the first search may miss its clusters.
+ * The shortest and longest interval between two searches for clusters that have backups but are missing from the fleet. After a machine is
+ * lost, the records of its daemons still look active for a minute, so the first search may miss its clusters. The interval therefore starts
+ * short.
  */
 const PAUSE_MS = { min: 15_000, max: 3_600_000 };
 const SEARCH_TIMEOUT_MS = 60_000;
-/** How long a fleet report waits for the search for forgotten clusters. If the store is slower, the result appears in the next report. */
+/** How long a fleet report waits for the search for missing clusters. If the search takes longer, its result appears in the next report. */
 const WAIT_MS = 500;
 
 /**

@@ -39,11 +39,11 @@ export interface AccidentContext {
    * hides the creationTimestamp.
    */
   youngAfter: number;
-  /** The key prefixes of the kinds whose sampled objects all had an owner. */
+  /** The key prefixes of the Kubernetes kinds for which every sampled object had an owner. */
   ownedKinds: ReadonlySet<string>;
   /** The keys of encrypted namespaces and CRDs whose deletion began earlier, but was detected only in this delta. */
   revealed: ReadonlySet<string>;
-  /** The number of further keys that each sampled key represents. It is set only if a very large deletion was sampled. */
+  /** If only a sample of a very large deletion was kept, this says how many omitted keys each sampled key represents. */
   omitted: ChangeSummary['omitted'];
 }
 
@@ -51,8 +51,8 @@ type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
 /** A deletion that may continue in the next delta. There is at most one for each `area`, which is a namespace or a top-level key prefix. */
 type OpenDeletion = CarriedState['open'][number];
 /**
- * Counts the keys that were deleted under one prefix. `newest` counts those of the newest deletion, and `all` those of all recent
- * deletions.
+ * Counts the keys that were deleted under one prefix. `newest` counts the keys of the most recent deletion, and `all` counts the keys of
+ * all recent deletions together.
  */
 type Tally = CarriedState['tallies'][number];
 /** A running count of deleted keys. When it reaches `checkAt`, etcd is queried to find out what share of the prefix was deleted. */
@@ -88,7 +88,7 @@ export async function findAccidents(
 
 class AccidentFinder {
   readonly #context: AccidentContext;
-  /** Removals up to this revision were already evaluated with an earlier delta. */
+  /** The deleted keys up to this revision were already evaluated when an earlier delta was checked. */
   readonly #judgedRevision: number;
   readonly #open: Map<string, OpenDeletion>;
   /** The deletions that were still in progress at the end of the previous delta, by area. */
@@ -120,7 +120,7 @@ class AccidentFinder {
     );
     const { cluster, observedMs, youngAfter } = this.#context;
     const ignored = this.#ignored;
-    // Look up the part of this deletion that is in an earlier delta, because the pods that used a claim may have been deleted there.
+    // This deletion may have begun in an earlier delta. Look that up, because the pods that used a volume claim may have been deleted then.
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
@@ -157,8 +157,8 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      // Do not wait for the keys of claims and volumes to be recreated, because cancelling their deletion creates no key. The alarm tracks
-      // their disks instead.
+      // Cancelling the deletion of a PersistentVolumeClaim or PersistentVolume creates no key. The alarm therefore tracks their disks,
+      // instead of waiting for their keys to be recreated.
       awaitedKeys: vital.flatMap(({ key, claim }) => (claim === undefined ? key : [])),
       isConsequence: vital.every(({ hasOwner }) => hasOwner),
     };
@@ -195,8 +195,8 @@ class AccidentFinder {
     lost: readonly SummaryRemoval[],
   ): Accident {
     const [namespace, name] = record.removal.object!.release!.split('/') as [string, string];
-    // Choose an object whose return shows that the release is back. The release record is unsuitable, because Helm keeps it with
-    // --keep-history. So are the objects of uninstall hooks, which are never recreated.
+    // Choose an object that, once it is recreated, shows that the release was reinstalled. The release record is unsuitable, because Helm
+    // keeps it with --keep-history. The objects of uninstall hooks are also unsuitable, because they are never recreated.
     const part = lost.find(
       ({ removal: { object } }) => object?.release === `${namespace}/${name}` && object.fitsAnyRelease === false,
     );
@@ -271,7 +271,9 @@ class AccidentFinder {
     return tally;
   }
 
-  /** Counts the keys below a prefix before and after the deletions, and returns the size of the net loss if it is a large share. */
+  /**
+   * Counts the keys below a prefix before and after the deletions. If a large share of the keys is gone, returns the size of the net loss.
+   */
   async #measure(
     prefix: string,
     loss: Loss,
@@ -310,8 +312,8 @@ class AccidentFinder {
 }
 
 /**
- * Returns the prefixes whose losses must be measured in etcd. The losses of the newest deletion come first, and then larger losses before
- * smaller ones. If nested prefixes have equal losses, only the innermost prefix is returned.
+ * Returns the prefixes whose remaining keys must be counted in etcd. Prefixes that the newest deletion affected come first. Next in the
+ * order is the number of deleted keys, highest first. If nested prefixes lost equally many keys, only the innermost is returned.
  */
 function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
   const due = (losses: { prefix: string; loss: Loss }[]) =>
@@ -345,8 +347,8 @@ function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]
 }
 
 /**
- * Returns the prefixes of a deleted key. For a Kubernetes object, they are the prefixes of its registry, kind and namespace. For any other
- * key, they are its parent paths, or else its first word.
+ * Returns the prefixes of a deleted key. For a Kubernetes object, these are the prefixes of its registry, kind and namespace. For any other
+ * key, these are its parent paths. If the key has no parent path, its first word is used.
  */
 function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
   if (object !== undefined) {

@@ -26,7 +26,8 @@ interface Search {
 
 /**
  * Returns the objects whose deletion removes a whole application. These are GitOps resources, workloads that were deleted together with a
- * Service, and the last workloads of a namespace. Objects that already exist again, as after `kubectl replace --force`, are left out.
+ * Service, and workloads whose deletion left their namespace without any. Objects that have already been recreated, as after `kubectl
+ * replace --force`, are left out.
  */
 export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const candidates = objects
@@ -61,9 +62,9 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
 }
 
 /**
- * Guesses whether an encrypted object was deleted because of its owner. The owner may be an older custom resource that was deleted just
- * before, or an ApplicationSet, which continues to exist when it deletes its Applications. Other GitOps resources delete objects without
- * owning them.
+ * Guesses whether an encrypted object was deleted because of its owner. One possible owner is a custom resource that was created before the
+ * object and deleted just before it. Another is an ApplicationSet, which continues to exist when it deletes its Applications. Other GitOps
+ * resources delete objects without owning them.
  */
 async function mayHaveOwner(
   { registry, location: { plural, namespace }, began, created }: VitalLoss,

@@ -99,7 +99,10 @@ async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignor
   });
 }
 
-/** Returns the last revision at which the StatefulSet had a replica for the claim, or the given revision if none is found. */
+/**
+ * Returns the last revision at which the StatefulSet still had the replica that used the volume claim. If no such revision is found,
+ * returns the revision that was passed in.
+ */
 async function findRevisionBeforeScaling(
   cluster: ClusterReads,
   { set, location, claim, revision }: { set: string; location: ObjectLocation; claim: string; revision: number },

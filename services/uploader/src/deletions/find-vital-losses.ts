@@ -20,7 +20,7 @@ import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
 /** If a namespace has more pods than this, all its PersistentVolumeClaims are assumed to be in use. */
 const CLAIM_USERS_MAX = 200;
-/** The kinds of owners whose PersistentVolumeClaims are expected to be deleted with them: Pods, Jobs, Tekton runs, and Argo Workflows. */
+/** The kinds of owners that normally take their PersistentVolumeClaims with them when deleted: Pods, Jobs, Tekton runs, Argo Workflows. */
 const JOB_KINDS = /^(?:Pod|Job|Workflow|\w+Run)$/;
 const CLAIM_USER_RESOURCES = ['statefulsets', 'deployments', 'pods'];
 
@@ -50,9 +50,12 @@ export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[]
 }
 
 /**
- * Returns the deleted Kubernetes objects that deserve an alarm by themselves. These are PersistentVolumeClaims and PersistentVolumes in
- * use, the workloads and Services of kube-system, and the nodes if all were deleted. Each object is read from etcd as it was before
- * `began`, the first revision of its deletion.
+ * Returns the deleted Kubernetes objects that are important enough to raise an alarm individually:
+ * - PersistentVolumeClaims and PersistentVolumes that are in use;
+ * - the workloads and Services of kube-system;
+ * - the nodes, if all of them were deleted.
+ *
+ * Each object is read from etcd as it was before `began`, the first revision of its deletion.
  */
 export async function findVitalLosses(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const ofKind = (kind: string) => objects.filter(({ location }) => location.kind === kind);
@@ -150,7 +153,9 @@ async function readMountedClaims(
   return mounted;
 }
 
-/** Returns the deleted volumes whose claims still existed. It is normal for a provisioner to delete a volume after its claim is deleted. */
+/**
+ * Returns the PersistentVolumes that were deleted while their claims still existed. Deleting a volume after its claim is normal clean-up.
+ */
 async function findBoundVolumes(
   volumes: readonly LossWithObject[],
   { cluster, ignored }: Search,

@@ -3,9 +3,9 @@ import type { ClusterReads } from './cluster-reads.ts';
 import { patternOfName } from './ignored-names.ts';
 
 /**
- * Returns the deleted PersistentVolumeClaims that may have caused the loss of a disk, in a cluster with encryption at rest. Only keys and
- * revisions are readable in such a cluster, so every claim is returned, except the claim of an ephemeral volume. That kind of claim is
- * recognised by its name, `<pod>-<volume>`, where the pod existed when the claim was created. `began` is the revision at which a deletion
+ * Returns the deleted PersistentVolumeClaims that may have caused the loss of a disk, in a cluster with encryption at rest. Encryption
+ * leaves only keys and revisions readable, so every claim is returned, except the claims of ephemeral volumes. A claim is taken to be
+ * ephemeral if it is named `<pod>-<volume>` and that pod existed when the claim was created. `began` is the revision at which a deletion
  * began.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
@@ -28,8 +28,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
 }
 
 /**
- * Returns the deleted encrypted volumes if their deletion has left more claims than volumes. Normal clean-up never does that, because a
- * provisioner deletes a volume only after its claim.
+ * Returns the deleted PersistentVolumes of an encrypted cluster, if the cluster now has more claims than volumes. Normal clean-up never
+ * leaves more claims than volumes, because a provisioner deletes a volume only after its claim.
  */
 export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const last = volumes.reduce<VitalLoss | undefined>(

@@ -34,9 +34,9 @@ const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
 /**
- * A write to an encrypted namespace or CRD that may have set a deletionTimestamp (a mark). `isLikely` is set if a namespace grew by at most
- * the size of a mark, or if resources of a CRD were deleted right afterwards. `sizesOf` says which size changes of a CRD match a deletion:
- * only the `mark`, or also the API server's status update (`answer`).
+ * A write to an encrypted namespace or CRD that may have set a deletionTimestamp. A write that sets it is called a mark. `isLikely` is set
+ * if a namespace grew by at most the size of a mark, or if resources of a CRD were deleted right afterwards. For a CRD, `sizesOf` is `mark`
+ * if its size changed as a mark would change it. It is `answer` if the next size change also matches the API server's status update.
  */
 export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
 type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;

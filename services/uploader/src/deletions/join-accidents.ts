@@ -9,8 +9,8 @@ import { subjectOf, WEIGHT, weightOf, type Accident, type TrackedAlarm } from '.
 import { joinDisks } from './alarm-disks.ts';
 
 /**
- * The maximum number of keys that must exist again to resolve one alarm. The limit is needed because all alarms of a cluster must fit into
- * one NATS message.
+ * An alarm is resolved when the deleted keys exist again. This is the maximum number of keys that one alarm waits for. The limit is needed
+ * because all alarms of a cluster must fit into one NATS message.
  */
 export const AWAITED_MAX = 512;
 
@@ -47,9 +47,9 @@ export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlar
 }
 
 /**
- * Returns the open alarm that an accident joins as part of a *series*. A series is a sequence of deletions whose names match one pattern,
- * as from a CI pipeline. Accidents with the severity `light` form a series from the second deletion on. Other accidents do so only from the
- * third, because two deletions may be separate mistakes.
+ * Returns the open alarm to which a suspicious deletion (accident) is added as part of a *series*. A series is a sequence of deletions
+ * whose names match one pattern, as from a CI pipeline. With the severity `light`, two deletions already form a series. With any other
+ * severity, three are needed, because two deletions may be separate mistakes.
  */
 export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));
@@ -60,7 +60,7 @@ function isAlike({ alarm, pattern }: TrackedAlarm, accident: Accident): boolean 
   return pattern !== undefined && pattern === accident.pattern && weightOf(alarm) === weightOf(accident);
 }
 
-/** Returns a copy of the alarm that is resolved only when this accident has also been undone. */
+/** Returns a copy of the alarm that stays open until the keys of this additional deletion have been restored too. */
 function awaitingAlso(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   const { awaited, disks, nodes = accident.nodes } = tracked;
   return {
@@ -78,8 +78,8 @@ export function withRepetition(tracked: TrackedAlarm, accident: Accident): Track
 }
 
 /**
- * Extends each alarm to the time at which its last deletion finished. `kubectl delete` waits until a deletion has finished, so the next
- * deletion of the same script starts only after that time.
+ * Records in each alarm when its most recent deletion finished. `kubectl delete` waits until a deletion has finished, so a script starts
+ * its next deletion only after that time.
  */
 export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly ListedDeletion[]): TrackedAlarm[] {
   return alarms.map((tracked) => {

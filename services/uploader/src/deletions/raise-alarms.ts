@@ -85,8 +85,9 @@ export async function raiseAlarms(
 }
 
 /**
- * Returns the series of similar deletions that an accident continues. If the series' pin was released, its alarm is no longer shown, so
- * only accidents with the severity `light` may join it.
+ * Returns the alarm for a series of similar deletions that this suspicious deletion (accident) continues. An alarm is no longer shown once
+ * a user has released its pin, which protected the backup from before the deletion. Only accidents with the severity `light` may be added
+ * to a hidden alarm.
  */
 async function findVisibleSeries(
   alarms: readonly TrackedAlarm[],
@@ -99,7 +100,10 @@ async function findVisibleSeries(
   return 'pins' in records && records.pins.some(({ record }) => record.id === series.alarm.pin) ? series : undefined;
 }
 
-/** Adds an accident to the alarm of its series, or to the alarm of the deletions just before it. Returns false if it needs a new alarm. */
+/**
+ * Adds a suspicious deletion to the alarm for a series of similar deletions, or to the alarm for the deletions that directly preceded it.
+ * Returns false if the deletion needs a new alarm.
+ */
 function addToExisting(
   alarms: TrackedAlarm[],
   accident: Accident,
@@ -120,8 +124,8 @@ function addToExisting(
 }
 
 /**
- * Returns how many more alarms may be raised in this hour (`room`), and the limit for pins. Earlier alarms with a lower severity than the
- * new one are not counted. Alarms with the severity `heavy` have no hourly limit.
+ * Returns how many more alarms may be raised in this hour (`room`), and how many revisions alarms may pin against deletion. Earlier alarms
+ * are not counted if they are less severe than the new alarm. Alarms with the severity `heavy` have no hourly limit.
  */
 function limitsFor(
   accident: Accident,
@@ -153,7 +157,7 @@ function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
   return alarms.filter((one) => kept.has(one));
 }
 
-/** Merges in the alarms of the last day that another task has raised. An alarm that another task has resolved stays resolved. */
+/** Adds the alarms that another task has raised in the past day. An alarm that another task has resolved stays resolved. */
 export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowMs: number): Alarms['alarms'] {
   const isNew = ({ alarm, raisedMs }: Alarms['alarms'][number]): boolean =>
     nowMs - raisedMs < DAY_MS && !own.some((one) => one.alarm.id === alarm.id);
@@ -182,8 +186,8 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
 }
 
 /**
- * Pins the state before a deletion. Pins are not encrypted, so the pin must not contain any key name. The pin's id is derived from the
- * deletion, so a retried task writes the same pin.
+ * Pins the revision before a deletion, so that retention keeps its backups. Pins are stored unencrypted, so the pin must not contain any
+ * key name. The pin's id is derived from the deletion, so a retried task writes the same pin.
  */
 async function pinBefore(
   { id, revision, atMs }: Accident,

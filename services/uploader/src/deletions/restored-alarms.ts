@@ -29,9 +29,10 @@ export interface RestoredFull {
 }
 
 /**
- * Resolves the deletion alarms whose keys came back through a restore of the cluster. A restore begins a new timeline or bumps the
- * revision, and brings keys back without any watch event. This function therefore searches a full snapshot for the keys that older alarms
- * wait for, whose hashes are in `awaited`. An alarm is open as long as it has no `backAt`. A failure never fails the backup.
+ * Resolves the deletion alarms whose keys came back through a restore of the cluster. A restore begins a new history (timeline) or bumps
+ * the revision, and brings keys back without any watch event. This function therefore searches a full snapshot for the deleted keys of the
+ * alarms from before the restore. The hashes of those keys are in `awaited`. An alarm is open as long as it has no `backAt`. An error in
+ * this function never fails the backup.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function endRestoredAlarms(

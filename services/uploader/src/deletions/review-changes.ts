@@ -24,8 +24,8 @@ import { noteEnds } from './join-accidents.ts';
 import { YOUNG_MS } from './read-objects.ts';
 
 /**
- * Consecutive deltas without deletions share one summary of deletions, which is uploaded when it reaches one of these limits. Until then,
- * commands that list deletions scan those deltas.
+ * Limits for a run of consecutive deltas without deletions. One shared index (summary) records that they have none, and is uploaded when
+ * the run reaches one of these limits. Until then, commands that list deletions have to scan those deltas.
  */
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
@@ -66,7 +66,10 @@ export interface Review {
   deletions: ListedDeletion[];
 }
 
-/** Returns the detection state before a delta. A gap or a new timeline resets the state, except for the alarms and registry prefixes. */
+/**
+ * Returns the state of deletion detection at the start of a delta. After missed revisions (a gap) or a diverged history (a new timeline),
+ * the state is reset, except for the alarms and registry prefixes.
+ */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
   const { registries = [], alarms = [], unreported } = stored ?? {};

@@ -23,7 +23,9 @@ export async function readDurablePoint(
   return { timeline, revision, digest, clusterId, sequence };
 }
 
-/** Reads the last revision of the repository's newest contiguous chain. */
+/**
+ * Reads the last revision of the repository's newest backup chain, which is a full snapshot and the deltas that follow it without a gap.
+ */
 export async function readRepositoryPoint(
   context: ServiceContext,
   spec: ClusterSpec,

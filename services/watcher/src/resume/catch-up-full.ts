@@ -58,7 +58,7 @@ export async function catchUpByFull(
     return await poll();
   };
   let found: CaughtUp | undefined;
-  // Check for an existing snapshot, because the queue may be busy with a full snapshot that an earlier session requested.
+  // Check whether a suitable snapshot already exists. The queue may be busy with one that was requested on an earlier connection to etcd.
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;

@@ -20,7 +20,8 @@ export interface BacklogFacts {
   /** True if the missing revisions are already compacted. A watch would then end at once and read nothing. */
   isCompacted: boolean;
   /**
-   * How many revisions capture was behind before the previous full snapshot. It is set only if this catch-up has already used a snapshot.
+   * How many revisions capture was behind etcd before the previous attempt to catch up from a full snapshot. It is undefined if the current
+   * catch-up has not used a snapshot yet.
    */
   revisionsBehindBefore: number | undefined;
 }

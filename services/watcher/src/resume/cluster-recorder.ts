@@ -25,7 +25,9 @@ import { SeenHead } from './seen-head.ts';
 type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
 type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
-/** While capture is stalled, the writer record is updated with etcd's current revision at most this many times per renewal interval. */
+/**
+ * Limits how often a stalled capture saves etcd's current revision in the store. This is the maximum number of writes per lease renewal.
+ */
 const STALLED_WRITES_PER_RENEWAL = 20;
 
 /** The lease that allows writing to a cluster's repository, and the recorder that supplies the data for each renewal of that lease. */
@@ -41,8 +43,9 @@ export function createRecordedClaim(options: Omit<ClusterClaimOptions, 'content'
 }
 
 /**
- * Keeps etcd's member list, auth revision and newest revision up to date in the writer record. If the cluster is lost, a restore reads
- * these values to rebuild the same members, and to warn about changes that are missing from the backups.
+ * Keeps etcd's member list, auth revision and newest revision up to date in the writer record, which is the object that an active daemon
+ * keeps in the store. If the cluster is lost, a restore reads these values to rebuild the same members, and to warn about changes that are
+ * missing from the backups.
  */
 export class ClusterRecorder implements RecordContent {
   readonly #options: Options;
@@ -82,7 +85,7 @@ export class ClusterRecorder implements RecordContent {
     return this.#recorded;
   }
 
-  /** Returns the members that this process last saw, or otherwise the members recorded in the repository. It never throws. */
+  /** Returns the members that this process saw most recently. If it has seen none, returns those in the repository. It never throws. */
   async recorded(): Promise<RecordedCluster | undefined> {
     if (this.#recorded !== undefined) return this.#recorded;
     const { context, spec } = this.#options;
@@ -96,14 +99,14 @@ export class ClusterRecorder implements RecordContent {
     this.#head.note(headRevision);
   }
 
-  /** Records the revision that the watch has reached, which is often newer than the revision in etcd's last response to a query. */
+  /** Records the revision that the watch has reached. It is often newer than the revision that etcd reported in its latest response. */
   noteCaptured({ timeline, revision }: { timeline: number; revision: number }): void {
     const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
     if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
   }
 
   /**
-   * Writes etcd's new revision to the writer record immediately while capture is stalled, because this host may be about to fail. It never
+   * Saves etcd's newest revision in the store immediately while capture is stalled, because this host may be about to fail. It never
    * throws.
    */
   async noteStalled(signal: AbortSignal): Promise<void> {
@@ -166,9 +169,9 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Updates the recorded member list with the list that etcd reported on the watcher's most recent connection. A member that was started
-   * with `--force-new-cluster` continues the same history, but that member's list must not replace the list of a majority that is still
-   * running.
+   * Updates the recorded member list with the list that etcd reported on the watcher's most recent connection. There is one exception. A
+   * member that was started with `--force-new-cluster` continues the same history, but a majority of the original members may still be
+   * running. In that case the recorded list is kept.
    */
   async settle(): Promise<void> {
     const listed = this.#listed;

@@ -52,9 +52,9 @@ export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<R
  */
 export type FirstAnswer = OverlapOutcome | 'nothing' | 'compacted';
 /**
- * How the member's compact revision compares with the last captured revision. It is read after the first result of the watch. If the two
- * are equal, etcd before 3.4.36 and 3.5.18 may omit the delete events of that revision, so a revision that has only deletes disappears. In
- * that case, differing rows are not evidence of a diverged history.
+ * How the member's compact revision compares with the last captured revision. The compact revision is read after the first result of the
+ * watch. If the two revisions are equal, etcd before 3.4.36 and 3.5.18 may omit that revision's delete events, and a revision that has only
+ * deletes disappears. In that case, a mismatch with the captured changes is not evidence of a diverged history.
  */
 export type CompactionPosition = 'below' | 'reached';
 

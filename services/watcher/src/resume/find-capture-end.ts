@@ -12,8 +12,8 @@ import {
 import type { SessionTools } from './session-tools.ts';
 
 /**
- * The state of the cluster's event stream in NATS when this session opened it. It has the last event, and the event that began the current
- * history.
+ * The state of the cluster's event stream in NATS, as read when the watcher connected. It holds the newest event, and the event that began
+ * the current history.
  */
 export interface StreamTail {
   last?: LastEvent;
@@ -28,8 +28,8 @@ export interface CaptureEnd {
   /** The position that the uploader recorded. */
   state: CapturedPoint | undefined;
   /**
-   * The last revision in the backups. The value is `as-named` if only the object names were listed, and they showed that the repository has
-   * a full snapshot and is not ahead of the event stream.
+   * The last revision in the backups. The value is `as-named` if a listing of object names was enough. The names then showed that the
+   * repository has a full snapshot, and has nothing newer than the event stream.
    */
   repository: RepositoryPoint | 'as-named' | undefined;
   /** The mean size of a revision in the store, or undefined if it is unknown. */
@@ -50,16 +50,16 @@ const POLLS_MAX = 5;
 
 /**
  * Finds the last captured revision, which is normally at the end of the event stream. If the stream has lost messages, the result is the
- * last revision before the loss, so that the later revisions are captured again while etcd still has them.
+ * last revision before the loss. The watcher can then capture the later revisions again while etcd still has them.
  */
 export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<CaptureEnd> {
   return (await findByNames(tail, tools)) ?? (await findByContent(tail.last, tools));
 }
 
 /**
- * Finds the last captured revision from the event stream and the object names in the repository, which takes few requests. This works only
- * if the stream continues from the uploader's recorded position, and the repository has nothing newer or cannot be read. Otherwise it
- * returns undefined.
+ * Finds the last captured revision from the event stream and the object names in the repository. This takes few requests, but has two
+ * conditions. The stream must continue from the last uploaded revision that the uploader recorded. The repository must either have nothing
+ * newer or be unreadable. If a condition is not met, the function returns undefined.
  */
 async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): Promise<CaptureEnd | undefined> {
   const { context, telemetry, memory, signal } = tools;
@@ -108,7 +108,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     const connection = await connectStream(context.bus, cluster, durable, { signal, earlier: memory.stream });
     memory.stream = connection;
     if (isReached(connection, stream)) return { ...found, resume: findResumePoint({ stream, state, repository }) };
-    // Read the upload position again. Messages that an uploader has uploaded and trimmed in the meantime are not lost.
+    // Read the last uploaded revision again. The uploader removes messages from the stream after uploading them, and that is not a loss.
     const after = await readDurablePoint(context.bus, cluster);
     if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);

@@ -7,8 +7,8 @@ const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
  * Requests, in the background, the lease TTLs that the previous watcher may not have published. The stream's `last` event records the
- * revision up to which all TTLs were published. The lease ids of later puts are read from the stream if it still has them. Otherwise all
- * live leases are queried.
+ * revision up to which all TTLs were published. If the stream still has the puts after that revision, their lease ids are read from it.
+ * Otherwise the TTLs of all existing leases are requested.
  */
 export async function askMissedLeases(
   last: LastEvent | undefined,
@@ -35,7 +35,10 @@ export async function askMissedLeases(
   else leases.missed([...kept, ...named]);
 }
 
-/** Passes leases with unfetched TTLs to the next session. If this process starts no further session, it logs that the TTLs are missing. */
+/**
+ * Leaves the leases whose TTLs are still unknown for the watcher's next connection to etcd. If this process will not connect again, the
+ * function logs that the TTLs are missing.
+ */
 export function leaveLeases({
   leases,
   memory,
@@ -51,7 +54,9 @@ export function leaveLeases({
   telemetry.logger.warn(facts, 'Capture ended before the TTLs of all leases were known');
 }
 
-/** Returns the revision up to which all lease TTLs had been requested when the last event was published, or undefined if it is unknown. */
+/**
+ * Returns the revision up to which the TTLs of all leases had been requested, as of the given event. Returns undefined if that is unknown.
+ */
 function leasesAskedTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
   // These causes trigger a full snapshot, which contains all leases that exist at that time.
   const bringsFull = kind === 'start' && (cause === 'first' || cause === 'fork' || cause === 'gap');

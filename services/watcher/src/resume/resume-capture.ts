@@ -8,8 +8,8 @@ import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools
 import { settleAnchor } from './settle-anchor.ts';
 
 /**
- * The diverged histories (forks) that were already logged. While another daemon uses the repository, each session detects the same fork,
- * but one warning is enough.
+ * The diverged histories (forks) that were already logged. While another daemon uses the repository, the watcher detects the same fork each
+ * time it reconnects to etcd, but one warning is enough.
  */
 const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
@@ -122,8 +122,8 @@ async function chooseWayFrom(
 }
 
 /**
- * Catches up with etcd by means of a full snapshot, and returns the point at which capture resumes. Returns undefined if the history may
- * have diverged, and only a watch from the last captured revision can decide that.
+ * Catches up with etcd by means of a full snapshot, and returns the point at which capture resumes. Returns undefined if the snapshot
+ * suggests that the history has diverged. Only a watch from the last captured revision can confirm a divergence.
  */
 async function catchUpBySnapshot(
   point: ResumePoint,
@@ -164,8 +164,8 @@ async function checkBeforeWatch(
   { member, memory, takeHead }: Tools<'member' | 'memory' | 'takeHead'>,
 ): Promise<ObservedHead & { evidence?: ForkEvidence }> {
   const known = takeHead();
-  // Reuse the earlier read of etcd's revision only if it is at least the last captured revision. Capture may have advanced since that read,
-  // so a lower value would not show that the history has diverged.
+  // Reuse the etcd revision that was read earlier, unless it is below the last captured revision. A lower value may simply be out of date,
+  // because capture may have advanced since the read. It would not prove that the history has diverged.
   const isProof = known !== undefined && known.revision >= resume.revision;
   const { clusterId, memberId, revision } = isProof ? known : await member.linearizableRead();
   const identity = resume.clusterId === undefined || resume.clusterId === clusterId ? 'same' : 'other';

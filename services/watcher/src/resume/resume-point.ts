@@ -6,14 +6,15 @@ export interface CapturedPoint {
   timeline: number;
   revision: Revision;
   /**
-   * The RevisionDigest of the rows of `revision`, or null if it is unknown. It is in sealed form if it was read from an encrypted object.
+   * The RevisionDigest of the changes in `revision`, or null if it is unknown. If the digest was read from an encrypted object, it is still
+   * in the protected (sealed) form in which it was stored.
    */
   digest: string | null;
   /** The id of the etcd cluster, or undefined if the source does not record it. */
   clusterId: bigint | undefined;
 }
 
-/** The end of the repository's newest chain. */
+/** The end of the repository's newest backup chain, which is a full snapshot and its deltas. */
 export interface RepositoryPoint extends CapturedPoint {
   /** The highest timeline in the repository. */
   newestTimeline: number;
@@ -47,11 +48,12 @@ export interface ResumeSources {
 
 /**
  * Chooses the point at which capture resumes. The candidates are the end of the event stream, the uploader's recorded position, and the end
- * of the repository's deltas. The newest candidate wins, and in a tie the first. Returns undefined if nothing was ever captured.
+ * of the repository's deltas. The newest candidate wins. In a tie, the one listed first above wins. Returns undefined if nothing was ever
+ * captured.
  *
- * The uploaded data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then verify a revision that is
- * too old, and could overlook that etcd was restored since. A full snapshot that is ahead of the stream is ignored, because it may not
- * contain the history in between.
+ * The uploaded data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then compare an outdated revision
+ * with etcd, and could overlook a later restore of etcd. A full snapshot that is ahead of the stream is ignored, because it may not contain
+ * the revisions in between.
  */
 export function findResumePoint(sources: ResumeSources): ResumePoint | undefined {
   const { stream, state, repository } = sources;
@@ -78,8 +80,8 @@ export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
 
 /**
  * Returns whether the history at `point` has no full snapshot as its base. That happens right after a new history begins, or if a watcher
- * crashed before it requested the snapshot. The repository's newest chain (`head`) then ends before the uploaded deltas, or before the
- * start of the history.
+ * crashed before it requested the snapshot. `head` is the end of the repository's newest backup chain. If the base is missing, `head` lies
+ * before the uploaded deltas, or before the start of the history.
  */
 export function isBaseMissing(
   point: Pick<CapturedPoint, 'timeline' | 'revision'>,

@@ -7,9 +7,9 @@ import { COPIES_BYTES_MAX } from '../capture/watch-memory.ts';
 /** The number of revisions in one sample. */
 const SAMPLE_REVISIONS = 16;
 /**
- * The distances from etcd's current revision at which the samples begin. To serve a watch, etcd reads all rows up to its current revision,
- * and blocks writes meanwhile (`syncWatchers` in mvcc/watchable_store.go). A larger distance is therefore used only if the revisions
- * sampled so far were small.
+ * How many revisions before etcd's current revision each sample begins. To serve a watch, etcd reads all changes up to its current
+ * revision, and blocks writes meanwhile (`syncWatchers` in mvcc/watchable_store.go). The next larger distance is therefore used only if the
+ * revisions sampled so far were small.
  */
 const DISTANCES = [SAMPLE_REVISIONS, 128, 1_000];
 const TIMEOUT_MS = 5_000;
@@ -20,9 +20,9 @@ interface SampleOptions {
 }
 
 /**
- * Samples the missed revisions at several positions, newest first, and yields the mean revision size of each sample. The size of earlier
- * revisions is a poor estimate, because the burst of writes that caused the lag often differs from earlier traffic. The iteration ends when
- * a sample fails.
+ * Samples the missed revisions at several positions, newest first, and yields the mean revision size of each sample. The revisions that
+ * were already captured would give a poor estimate, because a lag is often caused by an unusual burst of writes. The iteration ends when a
+ * sample fails.
  */
 export async function* sampleBacklog(
   member: Pick<EtcdMember, 'watch'>,

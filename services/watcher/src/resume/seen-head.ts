@@ -3,7 +3,7 @@ import { monotonicMs, storingMs, type Clock, type SeenRevision, type WriterRecor
 type Sample = { seen: SeenRevision; monotonicMs: number };
 type HeadFields = Pick<WriterRecord, 'headRevision' | 'silentMs' | 'due'>;
 
-/** Tracks etcd's newest revision for the writer record. A restore compares this revision with the end of the backups. */
+/** Tracks etcd's newest revision, which the daemon saves in the store. A restore compares this revision with the end of the backups. */
 export class SeenHead {
   readonly #clock: Clock;
   readonly #storingMs: number;
@@ -14,7 +14,7 @@ export class SeenHead {
    */
   #aging: Sample | undefined;
   #due: SeenRevision | undefined;
-  /** The values that an earlier process recorded. They are used until a session has compared etcd with the backups. */
+  /** The values that an earlier process recorded. They are used until this process has compared etcd with the backups. */
   #inherited: { timeline: number; seen: SeenRevision; isOwn: boolean } | undefined;
   #hasCompared = false;
 
@@ -37,7 +37,8 @@ export class SeenHead {
   }
 
   /**
-   * Marks the last observed revision as due immediately, because a stalled capture will not upload it. Returns the revision that is due.
+   * Marks the newest observed revision as due, which means that it should have been uploaded by now, and returns it. The usual delay is
+   * skipped, because a stalled capture will not upload the revision.
    */
   noteStalled(): SeenRevision | undefined {
     return (this.#due = higher(this.#due, this.last));

@@ -33,7 +33,7 @@ export interface SessionTools {
    * about any other member.
    */
   member: EtcdMember;
-  /** Returns the header of the linearizable read that selected the member. Only the first call returns it. */
+  /** Returns the response header of the linearizable read with which the member was selected. Later calls return undefined. */
   takeHead: () => ResponseHeader | undefined;
   leases: LeaseTracker;
   writer: EventWriter;
@@ -57,7 +57,7 @@ export interface WatchInSegments {
   segmentsMax: number;
 }
 
-/** An open watch whose first rows were checked against the last captured revision, together with that revision. */
+/** An open watch, and the last captured revision. The first changes from the watch have been checked against that revision. */
 export interface OpenWatch {
   watch: CaptureWatch;
   point: PublishedPoint;
