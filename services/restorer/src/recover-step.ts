@@ -13,7 +13,7 @@ import type { TaskPlan } from './restore-plan.ts';
 const UNUSABLE_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|::1?|-.*|)$/;
 const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
 
-/** The settings that a command on the restorer's machine needs to read the same backups as the restorer. */
+/** The settings that a command needs to read the same backups as this service, when it runs on the same machine. */
 export interface RestorerAccess {
   spec: ClusterSpec;
   identityFiles: readonly string[];
@@ -61,7 +61,7 @@ export function recoverStep(
   const advice = [
     `Next: run the command from the field steps on ${hostname()}, ${place}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
-    // The bump must cover all writes up to the time of the recovery, so it cannot be calculated in advance (see `planSafeBump`).
+    // The revision bump must cover all writes until the recovery, so it cannot be calculated in advance (see `planSafeBump`).
     'When the command runs, it calculates how far to bump the revision, and prints the result.',
     'To preview the recovery, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
@@ -81,14 +81,14 @@ function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: Res
     ...(isFull ? { snapshot: full.key } : { revision, timeline }),
     ...changes,
     skipHashCheck: task.skipHashCheck,
-    // Read-only users may see the reply, so the command reads the password hashes from the restored data instead of containing them.
+    // Read-only users may see the reply, so the command must not contain password hashes. It reads them from the restored data instead.
     keepPassword: Object.keys(task.passwordHashes ?? {}).map((user) => `${user}=${task.dataDirs[0]!.dataDir}`),
   });
 }
 
 /**
  * Returns the flags that select the store. The command needs these flags because the user may not have permission to look up the store in
- * NATS. On a second machine, no user has that permission.
+ * NATS. In a fleet that spans two machines, no user on the second machine has that permission.
  */
 function backupWords({ destination }: RestoreTask, { spec, identityFiles }: RestorerAccess): string[] {
   const identityFile = [...identityFiles, spec.identityFile ?? []].flat();

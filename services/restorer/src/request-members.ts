@@ -38,7 +38,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   if (request.allMembers !== true) {
     return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
   }
-  // Hash a client-chosen id, because only the first characters are used, and different ids may begin alike, as version 7 UUIDs do.
+  // Hash an id that the client chose. Only an id's first characters are used, and those can be equal in different ids, as in UUIDv7.
   const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
   const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;

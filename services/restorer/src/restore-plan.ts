@@ -67,7 +67,7 @@ export async function planMoment(
   { store, identities, bus }: RestoreSource,
   { flushMs, ...context }: { signal: AbortSignal; nowMs?: number; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
-  // A safe bump depends on the highest revision, so all captured changes must be uploaded, whichever point in time is restored.
+  // A safe revision bump depends on the cluster's highest revision. Upload all captured changes, whichever point in time is restored.
   const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
   // Do not wait for the upload when reading a secondary store, which receives new deltas only with the next copy task.
   const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;

@@ -11,10 +11,10 @@ import {
 import type { CutPosition } from './delta-cutter.ts';
 
 /**
- * Derives the revision after which the next delta begins, when NATS has no recorded position. Normally that is the repository's newest
- * revision (`head`). However, a full snapshot may be ahead of the deltas while the event stream still has the revisions in between. Those
- * revisions are then uploaded too, because the snapshot may not contain their history. Returns undefined if the upload must begin at the
- * stream's start event. `sequence` is 0, because no message of the stream is known to be uploaded.
+ * Derives the revision after which the next delta begins, when NATS has no record of how far uploads have got. Normally that is the
+ * repository's newest revision (`head`). However, a full snapshot may be newer than the last delta. If the event stream still has the
+ * revisions between the two, they are uploaded too, because the snapshot may not contain them. Returns undefined if the upload must begin
+ * at the stream's start event. `sequence` is 0, because no message of the stream is known to be uploaded.
  */
 export async function positionFromRepository({
   bus,

@@ -12,7 +12,7 @@ interface Recorder {
 /** The recorded upload position, and its revision in the KV bucket. `revision` is undefined if NATS has no position. */
 export interface Recorded {
   position: CutPosition | undefined;
-  /** The etcd cluster id of the position's timeline. It is set only if the timeline's record in the repository also contains this id. */
+  /** The id of the etcd cluster that the position belongs to. It is set only if `timeline.json` in the repository has the same id. */
   clusterId?: bigint | undefined;
   revision: number | undefined;
   deltaKey?: string | undefined;

@@ -13,7 +13,7 @@ type StoreDelta = (task: DeltaTask, spec: ClusterSpec) => Promise<unknown>;
 /**
  * Uploads the remaining changes of each cluster that is removed from the configuration, and then deletes the cluster's event stream. A
  * queued task cannot do this, because its worker would no longer find the cluster's settings. Every uploader attempts the upload. That is
- * safe for the same reason that a task can be retried safely.
+ * safe, because repeating an upload is harmless, just as when a task is retried.
  */
 export async function drainRemovedClusters(
   context: ServiceContext,

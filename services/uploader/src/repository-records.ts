@@ -35,9 +35,9 @@ export async function recordCluster(
 }
 
 /**
- * Writes `cluster.json` and `timeline.json` unless they exist. An existing record is kept, because the first record of a timeline's start
- * is authoritative. The last restorable state of the earlier timelines is pinned first, so that a new timeline is never recorded without
- * that pin.
+ * Writes `cluster.json` and `timeline.json` unless they exist. An existing file is kept, because the first record of a timeline's start is
+ * authoritative. Before that, the function pins the last restorable state of the earlier timelines, which protects it from deletion. A new
+ * timeline is therefore never recorded without that pin.
  * @returns The pin, if this call created it.
  */
 export async function recordTimeline(store: ObjectStore, start: TimelineStart): Promise<PinRecord | undefined> {

@@ -53,8 +53,8 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
   return {
     name: 'uploader',
     async run(signal) {
-      // This must run before any `await`. In a daemon, the restorer then registers its temporary directory after the uploader, so the
-      // restorer's directory takes precedence.
+      // This must run before any `await`. In a daemon, the restorer service also registers a temporary directory. It must register after
+      // the uploader does, because the directory that is registered last takes precedence.
       let folder = context.spoolDir;
       using _place = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
       await using spool = await Spool.open(folder);
@@ -129,8 +129,8 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
-      // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set only temporarily for an emergency backup, so in
-      // that case it is left to the full snapshot task to decide whether the settings are saved.
+      // `keepSpec` saves the cluster's settings in the repository. A user may have set `allowStale` just for one emergency backup. With
+      // `allowStale`, the full snapshot task therefore decides whether the settings are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
@@ -192,7 +192,7 @@ function createFullService(
           store,
           packing,
           review,
-          // Ignore a private key that cannot be read. A backup does not need the key, and the restorer already reports the problem.
+          // Ignore a private key that cannot be read. A backup does not need the key, and the restorer service already reports the problem.
           identities: async () => await settings.identities?.(spec.name).catch(() => undefined),
           etcd: cluster,
           spool,
@@ -216,7 +216,9 @@ function createFullService(
   });
 }
 
-/** Starts the deletion review. It is loaded with the first task, because its Kubernetes tables would delay the start of the service. */
+/**
+ * Starts the check for accidental deletions. Its code is loaded with the first task, because its Kubernetes tables would slow the startup.
+ */
 async function startReview(options: ReviewOptions): Promise<DeletionReview> {
   const { DeletionReview } = await import('./deletions/deletion-review.ts');
   return new DeletionReview(options);

@@ -7,7 +7,7 @@ import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer, 
 const STALL_MS = 20_000;
 /** I/O throttling pauses a snapshot only while the snapshot is on course to finish within this fraction of its timeout. */
 const PACED_SHARE = 0.5;
-/** The progress that is assumed at the start of a snapshot, so that I/O throttling applies from the beginning. */
+/** The fraction of a snapshot that is treated as already done when it starts. Without this, I/O throttling would not apply at first. */
 const HEAD_START = 0.1;
 
 /**

@@ -22,7 +22,8 @@ export const TOUCH_EVERY_MS = 20_000;
  */
 const SILENCE_MS_MAX = 10 * 60_000;
 /**
- * The same limit for the directories of older etcd-ops versions, which never touch their directories. It is longer than the longest upload.
+ * The equivalent of `SILENCE_MS_MAX` for older etcd-ops versions, which never update the modification time of their directories. It is
+ * longer than the longest upload.
  */
 const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 

@@ -37,7 +37,7 @@ export interface SpoolFullOptions extends TakeSnapshotOptions {
 export interface SpooledFull extends AsyncDisposable {
   /** The id of the task that last tried to upload the snapshot. */
   taskId: string;
-  /** Identifies the timeline and the settings for which the snapshot was prepared. */
+  /** Identifies the cluster history (timeline) and the settings for which the snapshot was prepared. */
   madeFor: string;
   /** The time at which the download finished, on the monotonic clock. */
   spooledAtMs: number;
@@ -101,9 +101,8 @@ export async function spoolFull(
 }
 
 /**
- * Returns whether a task may reuse the snapshot of an earlier task. The scheduler retries a failed task under a new id, and the old
- * snapshot is good enough for that retry if deltas continue from the snapshot. Any other task may need writes that happened after the
- * snapshot.
+ * Returns whether a task may reuse the snapshot that an earlier task downloaded. Only a retry may do so, and only if deltas continue from
+ * that snapshot. The scheduler retries a failed task under a new id. Any other task may need writes that happened after the snapshot.
  */
 function isRetry({ id, cause }: FullTask, { taskId }: SpooledFull, { spec, context }: SpoolFullOptions): boolean {
   return (

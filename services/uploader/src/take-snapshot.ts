@@ -17,7 +17,7 @@ export interface SnapshotSource extends KeyCounts {
   member: MemberSettings;
   /** The member's revision before the snapshot. The snapshot must contain at least this revision. */
   headRevision: number;
-  /** True if the member had no quorum. Only the snapshot's own revision then shows how recent it is. */
+  /** True if the member had no quorum. In that case, the revision in the snapshot is the only indication of how recent its data is. */
   stale: boolean;
 }
 
@@ -84,8 +84,8 @@ export async function takeSnapshot(
 }
 
 /**
- * Returns the endpoints of the majority if the members have different data. Large databases are compared only by their revisions, because a
- * member serves no writes while it computes a hash.
+ * Checks whether the members have different data. If they do, returns the endpoints of the members that form the majority. Large databases
+ * are compared only by their revisions, because a member serves no writes while it computes a hash.
  * @throws EtcdOpsError PROOF_FAILED if no configured endpoint belongs to the majority.
  */
 async function findMajorityEndpoints(

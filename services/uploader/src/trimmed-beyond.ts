@@ -7,7 +7,7 @@ import type { CutPosition } from './delta-cutter.ts';
  * position. NATS can lose it in a power failure, which discards data that was not yet synced to disk.
  */
 export function isTrimmedBeyond(position: CutPosition, firstSequence: number): boolean {
-  // The first message is normally the one after the position, or the one at the position, because trimming always keeps the last message.
+  // Trimming always keeps the stream's last message. The stream therefore normally starts at the position, or directly after it.
   return firstSequence > position.sequence + 1;
 }
 

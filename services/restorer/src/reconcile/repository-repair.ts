@@ -27,8 +27,8 @@ import {
 import { isSameRetention, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * The backoff between the full snapshots that a repair requests. It doubles for as long as the new snapshots do not fix the problem, for
- * example because the store deletes each snapshot.
+ * The backoff between the full snapshots that a repair requests. It doubles each time a new snapshot fails to fix the problem, for example
+ * because the store deletes every snapshot.
  */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
 
@@ -93,8 +93,8 @@ export class RepositoryRepair {
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     const isRecorded = await this.#recordRetention(observed);
     if (!this.#hadFull && last?.summary['store'] !== store.description) return isRecorded;
-    // Request no full snapshot if the last one failed, because the scheduler retries it. Also request none if a snapshot has just finished,
-    // because the listing may not include it yet.
+    // Do not request a full snapshot if the previous snapshot failed, because the scheduler retries it. Do not request one right after a
+    // snapshot has finished either, because the listing of the store may not include that snapshot yet.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
     const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
@@ -123,8 +123,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Requests a full snapshot if the backup chain is broken or cannot be decrypted. No loss of backups is reported if a snapshot is already
-   * queued, for example because a new timeline has begun.
+   * Requests a full snapshot if the backups cannot be restored because some are missing or cannot be decrypted. No loss of backups is
+   * reported if a snapshot is already queued, for example because the cluster's history has just diverged.
    */
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
@@ -133,8 +133,8 @@ export class RepositoryRepair {
     const { count, nextMs } = this.#fullBackoff;
     if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // Use the cause `gap`, which is the most fitting cause that uploaders of etcd-ops 0.5 accept. With the cause `request`, they would
-    // write into the mount point of an unmounted disk.
+    // Use the cause `gap`, which is the most fitting cause that uploaders of etcd-ops 0.5 accept. With the cause `request`, those uploaders
+    // would write even if the store's disk is unmounted, and fill the empty mount point.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
@@ -170,8 +170,9 @@ export class RepositoryRepair {
   }
 
   /**
-   * Rebuilds a missing timeline record from the backups. It does so only after the uploader has reached that timeline. The uploader pins
-   * the last state of the previous timeline only if the record does not exist yet, so an earlier record would prevent that pin.
+   * Rebuilds a missing `timeline.json` from the backups, but only after the uploader has reached that timeline. When the uploader begins a
+   * timeline, it pins the last state of the previous timeline against deletion. It skips that step if the file already exists, so the file
+   * must not be written too early.
    */
   async #inferTimeline(
     cluster: string,
@@ -252,8 +253,8 @@ export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport
 }
 
 /**
- * Returns the loss of backups that the last full snapshot task reported. If the bucket was emptied while no daemon was running, only that
- * task saw the empty bucket.
+ * Returns the loss of backups that the most recent full snapshot task reported. If the bucket was emptied while no daemon was running, that
+ * task is the only one to have seen it empty.
  */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
   const { emptiedAfter, store: emptied } = last?.summary ?? {};

@@ -29,9 +29,9 @@ const SHOW_CLUSTERS: Proposal = {
 };
 
 /**
- * Returns the fields that help a user to correct a refused request. They list the known clusters if the request matches none of them, and
- * suggest the request to send next. The suggestion is the first proposal that passes a dry run, or otherwise a request that only lists the
- * available choices.
+ * Returns the reply fields that help a user to correct a refused request. If the request names no known cluster, the fields list the known
+ * clusters. They also suggest the request to send next, which is the first corrected version that passes a dry run. If none passes, the
+ * suggested request only lists the available choices.
  * @param untilMs The deadline for the dry runs, on the monotonic clock.
  */
 export async function correctRequest(
@@ -75,8 +75,8 @@ export async function correctRequest(
     Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
   );
   const chosen = found ?? (cluster === undefined || isOfJob ? SHOW_CLUSTERS : showMoments(cluster));
-  // If the best proposal failed its dry run with another error, include that error. It explains why the suggested request does less than
-  // the original request.
+  // If the most likely correction failed its dry run with a different error, include that error. It explains why the suggested request does
+  // less than the original request.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
   return { ...known, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };

@@ -26,8 +26,8 @@ export function withPrefixedCommands(reply: Fields): Fields {
 }
 
 /**
- * Adds the field `paste`, which contains the suggested command with the deployment's prefix. The fields `command` and `follow` stay
- * unchanged, because scripts add their own prefix to them.
+ * Adds the field `paste`, which is the suggested command with the deployment's command prefix, such as `docker compose exec ...`. The
+ * fields `command` and `follow` stay unchanged, because scripts add their own prefix to them.
  */
 function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {

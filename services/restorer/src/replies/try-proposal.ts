@@ -7,7 +7,7 @@ import { preflightRestore } from '../preflight-restore.ts';
 import { scopeOfRequest } from '../restore-request.ts';
 import type { Proposal } from './proposals.ts';
 
-/** The restorer that builds a reply, and the endpoints that it serves. */
+/** The service instance that builds a reply, and the endpoints that it serves. */
 export interface ReplyHost extends RequestHost {
   endpoints: Map<string, ApiEndpoint>;
 }

@@ -1,8 +1,8 @@
 import type { Revision } from '@etcd-ops/core';
 
 /**
- * For each minor version of etcd, the first patch release whose watches deliver all delete events of the compact revision, even after a
- * restart.
+ * Maps each minor version of etcd to the first patch release that fixes the loss of delete events. From that release on, a watch delivers
+ * all delete events of the compact revision, even after a restart.
  */
 const FIXED_PATCH: Record<string, number> = { '3.4': 36, '3.5': 18 };
 

@@ -1,6 +1,6 @@
 /**
- * The maximum number of etcd revisions for which the time of first observation is remembered. At the limit, later revisions are merged into
- * the newest entry.
+ * The maximum number of etcd revisions to remember, each with the time at which it was first seen. At the limit, later revisions are merged
+ * into the newest entry.
  */
 const HEADS_MAX = 128;
 
@@ -23,8 +23,8 @@ export class CaptureLag {
   #head = 0;
 
   /**
-   * Records the last captured revision. If it is on a new timeline, the remembered revisions are discarded, because they belong to the old
-   * timeline.
+   * Records the last captured revision. If the history has diverged (a new timeline), the remembered revisions are discarded, because they
+   * belong to the old history.
    */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {

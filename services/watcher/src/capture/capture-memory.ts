@@ -35,12 +35,12 @@ export class CaptureMemory {
   /** True if etcd ended the last watch because a response was too large to send. The next watch then requests fragmented responses. */
   needsFragments = false;
   /**
-   * True while the repository has writer records, but this process is not yet allowed to write to the repository. In this state, capture
-   * must not resume while the store is unreachable, because another daemon may be using the repository.
+   * True while daemons are registered in the repository, but this process is not yet allowed to write to it. In this state, capture must
+   * not resume while the store is unreachable, because another daemon may be using the repository.
    */
   awaitsAdmission = false;
 
-  /** Remembers leases whose TTLs a session did not fetch before it ended, so that the next session fetches them. */
+  /** Remembers the leases whose TTLs were not fetched before the watch ended, so that they are fetched after reconnecting. */
   keepLeases(ids: readonly bigint[]): void {
     this.#leases = ids;
   }

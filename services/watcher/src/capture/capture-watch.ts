@@ -152,13 +152,15 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#buffers[Symbol.dispose]();
   }
 
-  /** Records that NATS has acknowledged the most recently taken frame. */
+  /** Records that NATS has acknowledged the most recently published frame (a message with a batch of revisions). */
   acknowledged(): void {
     this.gatherer.acknowledged();
     this.#buffers.release();
   }
 
-  /** Cancels the watch. Revisions that it has already delivered are still published, and the next session chooses how to catch up. */
+  /**
+   * Cancels the watch. Revisions that it has already delivered are still published. The watcher chooses how to catch up when it reconnects.
+   */
   giveUp(reason: CancelReason): void {
     this.#givenUp ??= reason;
     this.cancel();
@@ -201,8 +203,8 @@ export class CaptureWatch implements WatchSink, Disposable {
     if (complete) this.#buffers.responseEnded();
     if (this.assembler.hole !== undefined) this.#watch.cancel();
     const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
-    // Fragmented responses were enabled only for one oversized response, which has now arrived. They must be turned off again, because with
-    // fragments a large deletion keeps etcd busy for minutes.
+    // Fragmented responses were enabled only to receive one oversized response, which has now arrived. Turn fragmentation off again,
+    // because with it a large deletion keeps etcd busy for minutes.
     if (this.#isFragmented && hasMoved) this.giveUp('fragments');
   }
 

@@ -13,13 +13,13 @@ import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 const MIB = 1024 * 1024;
 /**
- * After this many captured bytes, the member's database size is sampled ahead of schedule. That keeps a restored database less than 4 MB
- * larger than the member's database.
+ * After this many captured bytes, the member's database size is sampled ahead of schedule. With samples this frequent, a restored database
+ * exceeds the size of the member's database by less than 4 MB.
  */
 const SAMPLE_BYTES = MIB;
 /** Minimum interval between samples, however fast rows arrive. */
 const SAMPLE_MS_MIN = 50;
-/** The limits of two intervals: between samples while changes are arriving, and between uploads of the samples. */
+/** The lower and upper limit for two intervals. One is the sampling interval while changes arrive, and the other is the upload interval. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
 /**
@@ -42,12 +42,12 @@ const END_TIMEOUT_MS = 1_500;
 export interface FactsRecorderOptions {
   cluster: string;
   timeline: number;
-  /** The last captured revision when the session began. */
+  /** The last captured revision at the time when the watcher connected to this member. */
   revision: number;
   deltaPeriodMs: number;
   /** Takes a sample from the watched member. `compactRevision` is the compact revision of the previous sample. */
   sample: (compactRevision: number, signal: AbortSignal) => Promise<Omit<FactSample, 'at'>>;
-  /** Reads the member's id and quota. It is called only once, because the quota changes only with a restart, which ends the session. */
+  /** Reads the member's id and quota. It is called only once, because a quota changes only if the member restarts, which ends the watch. */
   describeMember: () => Promise<Pick<FactsRecord, 'memberId' | 'quotaBytes'>>;
   /** Opens the store, or returns undefined while this daemon or fleet is not allowed to write to the repository. */
   openStore: () => Promise<ObjectStore | undefined>;
@@ -57,8 +57,8 @@ export interface FactsRecorderOptions {
 
 /**
  * Samples the compact revision and database size of the watched member, and uploads the samples to the repository. A restore uses the
- * samples to omit the history that the cluster had already compacted. A sample is uploaded only if its values have changed, together with
- * the sample before it. An idle cluster therefore causes no uploads. The recorder never throws, and never delays capture.
+ * samples to omit the history that the cluster had already compacted. When the values change, the new sample and the sample before it are
+ * both uploaded. An idle cluster therefore causes no uploads. The recorder never throws, and never delays capture.
  */
 export class FactsRecorder {
   readonly #options: FactsRecorderOptions;
@@ -89,8 +89,8 @@ export class FactsRecorder {
   }
 
   /**
-   * Uploads the remaining samples. `isWatched` is true if the watch was open until now. The member then certainly still has the same
-   * history, so one final sample is taken.
+   * Uploads the remaining samples. `isWatched` is true if the watch was open until now. In that case the member cannot have been restored
+   * in the meantime, so one final sample is taken.
    */
   async end({ isWatched }: { isWatched: boolean }): Promise<void> {
     this.#stop.abort();
@@ -128,7 +128,7 @@ export class FactsRecorder {
     const before = this.#latest;
     try {
       const found = await ask(before?.compactRevision ?? -1, signal);
-      // Discard the sample if the cluster's revision has decreased, because the sample then belongs to another timeline.
+      // Discard the sample if the cluster's revision has decreased. The sample then describes a different history, as after a restore.
       if (found.revision < (before?.revision ?? revision)) return;
       const sample = { at: new Date(clock.now()).toISOString(), ...found };
       this.#latest = sample;

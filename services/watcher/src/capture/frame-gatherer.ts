@@ -24,8 +24,8 @@ export interface FrameLimits {
 }
 
 /**
- * Buffers complete revisions while the previous NATS message is waiting for its acknowledgement. When no message is in flight, a single row
- * is sent immediately. Under load, rows are sent in batches of hundreds of kilobytes.
+ * Buffers complete revisions while the previous NATS message is waiting for its acknowledgement. When no message is in flight, even a
+ * single key change (row) is sent immediately. Under load, changes are sent in batches of hundreds of kilobytes.
  */
 export class FrameGatherer implements RevisionTarget {
   readonly #limits: FrameLimits;

@@ -12,20 +12,20 @@ import type { RevisionHole } from './revision-assembler.ts';
 import { LINGER_MS_DEFAULT } from '../settings.ts';
 
 /**
- * How many frames at the start of a burst of writes are sent at the short interval `lingerMs`. All revisions in a frame share one
+ * How many messages (frames) are sent at the short interval `lingerMs` when a burst of writes begins. All revisions in a frame share one
  * timestamp, so smaller frames keep the timestamps accurate.
  */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
 /**
- * How long the event stream must be full before the watch may release its memory. A shorter wait is normal until an uploader trims the
- * stream.
+ * How long the NATS event stream must stay full before the watch may release its memory. It is normal for the stream to be full briefly,
+ * until an uploader removes the uploaded events.
  */
 const YIELD_AFTER_BLOCKED_MS = 1_000;
 
 /**
- * Returns how long to collect rows for one frame under sustained load, where fewer frames save CPU. If the user has set `lingerMs` below
- * its default, the result is also short.
+ * Returns how long to collect changes for one NATS message under sustained load, when fewer messages save CPU. If the user has set
+ * `lingerMs` below its default, this longer interval is kept short too.
  */
 export function busyLingerOf(lingerMs: number): number {
   return lingerMs < LINGER_MS_DEFAULT ? 4 * lingerMs : BUSY_LINGER_MS;
@@ -55,7 +55,8 @@ export interface PublisherOptions {
   guardBacklogs: boolean;
   clock: Clock;
   /**
-   * Aborted when this process will not start another session. The publisher then waits for pending lease queries after the watch has ended.
+   * Aborted when this process will not connect to the cluster again. After the watch has ended, the publisher then still waits for the
+   * pending requests for lease TTLs.
    */
   stopping?: AbortSignal;
   /**
@@ -95,8 +96,8 @@ export class FramePublisher {
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
   /**
-   * A leaky bucket that detects sustained load. Each frame moves this time forward by `busyLingerMs`. Once it is `BURST_FRAMES` such
-   * intervals ahead of the clock, frames are sent at the longer interval.
+   * A timestamp that detects sustained load, in the manner of a leaky bucket. Each published frame moves the timestamp forward by
+   * `busyLingerMs`. Once it is `BURST_FRAMES` times `busyLingerMs` ahead of the clock, frames are sent at the interval `busyLingerMs`.
    */
   #pacedMs = -Infinity;
   #isAdmitted = false;

@@ -19,9 +19,9 @@ export interface FullRequestOptions {
 }
 
 /**
- * Queues a task for a full snapshot, and retries until the queue accepts it. The outcome `busy` means that another full snapshot is queued
- * or running. That snapshot may have started too early to contain what the caller needs, so the retries end early only if `isStored`
- * returns true.
+ * Queues a task for a full snapshot, and retries until the queue accepts it. The queue answers `busy` while another full snapshot is queued
+ * or running. That other snapshot may have started too early to contain what the caller needs. The function therefore keeps retrying,
+ * unless `isStored` confirms that a suitable snapshot exists.
  * @returns The id of the task, or undefined if `isStored` ended the retries.
  * @throws EtcdOpsError CANCELLED
  */

@@ -39,8 +39,8 @@ export class OverlapCheck {
   #seen: RevisionMark | null = null;
 
   /**
-   * `recorded` is the RevisionDigest of the last captured revision (`anchor`), in plain or sealed form. It is null if no digest was
-   * recorded.
+   * `recorded` is the RevisionDigest of the last captured revision (`anchor`). It may be plain, or in the protected (sealed) form that
+   * encrypted backups store. It is null if no digest was recorded.
    */
   constructor(anchor: Revision, recorded: string | null) {
     this.anchor = anchor;

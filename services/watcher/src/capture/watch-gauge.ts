@@ -13,8 +13,8 @@ const BEHIND_TICKS = 5;
 
 /**
  * Updates the lag metrics of a watch once a second, and runs the lease tracker's periodic work. It also cancels a watch that stays far
- * behind, because etcd serves a lagging watch only in periodic batches, so the watch would never catch up. The next session chooses a
- * faster way to catch up.
+ * behind. etcd serves a lagging watch only in periodic batches, so that watch would never catch up. The watcher then reconnects and chooses
+ * a faster way to catch up.
  */
 export class WatchGauge {
   readonly #timer: NodeJS.Timeout;

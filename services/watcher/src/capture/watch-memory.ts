@@ -21,8 +21,8 @@ export interface WatchMemoryOptions {
 
 /**
  * Keeps one watch within the watcher's `MemoryBudget`. Before the watch reads a response, it reserves all memory that the response can
- * need. If the budget is exhausted, the watch first waits until its own rows are published, and then joins the queue for memory. A watch
- * never joins the queue while it has memory reserved, so watches cannot deadlock.
+ * need. If the budget is exhausted, the watch waits until the changes that it has buffered are published. Only then does it queue for more
+ * memory. Because a queued watch never holds reserved memory, watches cannot deadlock.
  */
 export class WatchMemory implements Disposable {
   readonly #options: WatchMemoryOptions;
