@@ -57,8 +57,8 @@ const FIRST_PAUSE_MS = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;
 /**
- * The errors that fail a task at its first request, so that a retry is cheap. Other errors may occur only after a whole snapshot was
- * transferred.
+ * The errors that make a task fail at its very first request, so that a retry is cheap. Any other error might come after a whole snapshot
+ * has been transferred.
  */
 const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_UNREACHABLE',
@@ -77,15 +77,15 @@ function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number
 }
 
 /**
- * The time allowed for a rolling upgrade. An upgrade replaces schedulers and workers together, and the retried task must not go to a worker
- * that is still old.
+ * The time allowed for a rolling upgrade. An upgrade replaces schedulers and workers together. A retry waits this long, so that the task
+ * does not go to a worker that has not been replaced yet.
  */
 const ROLLOUT_MS = 60_000;
 
 /**
  * Returns when a failed task is requested again. A task that exceeded a pod's resource limit is a special case, because it keeps failing
- * until the database shrinks or the limit is raised. The Helm chart restarts the schedulers when the limit changes. So if the scheduler's
- * start (`startMs`) is later than the failure, the limit may have been raised.
+ * until the database shrinks or the limit is raised. The Helm chart restarts the schedulers when the limit changes. If this scheduler
+ * started (`startMs`) after the failure, the limit may therefore have been raised.
  */
 export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
   const failedMs = Date.parse(failed.finishedAt);
@@ -103,9 +103,9 @@ export interface GcState {
 
 /**
  * Returns whether a garbage collection is due. It is due after each new full snapshot, because only a full snapshot makes older objects
- * obsolete. It also runs every `sweepEveryMs`, to remove leftovers of interrupted uploads. Objects that the last run could not delete are
- * retried after `retryAfterMs`. Without that retry, a job that reads the backups after every full snapshot would block their deletion for
- * ever.
+ * obsolete. It also runs every `sweepEveryMs`, to remove leftovers of interrupted uploads. Objects that the previous run could not delete
+ * are retried after `retryAfterMs`. This retry is needed because backups are not deleted while they are being read. A job that reads them
+ * after every full snapshot would otherwise block their deletion for ever.
  */
 export function gcIsDue(
   state: GcState,
@@ -125,10 +125,7 @@ export interface CopyState {
   lastCopy: LastDone | undefined;
 }
 
-/**
- * The maximum clock skew between hosts. An object that was uploaded less than this time before a copy task may have been missed by that
- * task.
- */
+/** The maximum clock skew between hosts. A copy task may have missed an object that was uploaded less than this long before the task. */
 const CLOCK_SKEW_MS = 30_000;
 
 /**
@@ -157,9 +154,9 @@ export interface MergeState {
 }
 
 /**
- * Returns whether small deltas should be merged. Deltas are merged by time window, `settleMs` after the window's end. So a merge is due
- * when a window with deltas has ended since the last merge. A merge also runs every `sweepEveryMs`, for deltas whose upload was not
- * reported.
+ * Returns whether small deltas should be merged. The deltas of one time window are merged together, `settleMs` after the window ends. A
+ * merge is therefore due when a window with deltas has ended since the previous merge. A merge also runs every `sweepEveryMs`, to include
+ * deltas whose upload the scheduler was not told about.
  */
 export function mergeIsDue(
   { lastStoredMs, lastMerge }: MergeState,
@@ -187,9 +184,9 @@ const routineGcSchema = z.object({
 });
 
 /**
- * Returns how long to wait before the next garbage collection, if the last one marked objects for deletion but no full snapshot. A pause is
- * needed because merged deltas expire continuously, so every run leaves work for the next, and every run lists the whole repository. The
- * pause grows with the size of the repository, which keeps the cost of the listings constant.
+ * Returns how long to wait before the next garbage collection. The pause applies if the previous run marked objects for deletion, and none
+ * of them was a full snapshot. Merged deltas expire continuously, so every run leaves work for the next run. Each run lists the whole
+ * repository. The pause therefore grows with the size of the repository, which keeps the cost of the listings constant.
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   const run = routineGcSchema.safeParse(summary).data;

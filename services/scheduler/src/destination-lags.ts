@@ -32,7 +32,7 @@ export class DestinationLags {
     if (progress === undefined) this.#clusters.set(cluster, { oldestMs: Infinity, newestMs: 0, copiedMs });
   }
 
-  /** Returns how many seconds newer the newest uploaded object is than the newest copied object, or 0 if everything is copied. */
+  /** Returns the lag in seconds between the newest uploaded object and the newest copied object, or 0 if everything is copied. */
   seconds(cluster: string, destination: string): number {
     const progress = this.#clusters.get(cluster);
     if (progress === undefined) return 0;

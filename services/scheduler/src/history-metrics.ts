@@ -12,8 +12,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) {
-    // Create the series of the last success, even with 0. The alert rules of version 0.9 compare the last failure with the last success,
-    // and would not fire if that series were missing.
+    // Create the time series for the last success even if there was none, with the value 0. The alert rules of version 0.9 compare the last
+    // failure with the last success, and would not fire if that series were missing.
     advance(metrics.success, { cluster, kind }, 0);
     return metrics.failure.set({ cluster, kind }, atSeconds);
   }

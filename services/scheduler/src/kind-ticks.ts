@@ -22,7 +22,7 @@ export function kindTicks(
   return ticks(schedule, { clock, signal, afterMs, delayMs: createJitter(kind, schedule, options), onDue: show });
 }
 
-/** Queues the task for one scheduled time (tick). A failure is retried until the next scheduled time at the latest. */
+/** Queues the task for one scheduled time (tick). If queueing fails, it is retried, but not beyond the next scheduled time. */
 export async function dispatchTick(
   { kind, schedule, destination }: RecurringJob,
   tickMs: number,

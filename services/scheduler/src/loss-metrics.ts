@@ -4,7 +4,7 @@ import type { SchedulerMetrics } from './metrics.ts';
 import { findBump, FULL_WAIT_MS } from './notify/explain-gap.ts';
 import { lossOf, numberOf, restoresIn, startsOf } from './result-facts.ts';
 
-/** A jump in etcd's revisions, which is a gap or the revision bump of a restore. */
+/** A jump in etcd's revision numbers. Either revisions were lost (a gap), or a restore bumped the revision. */
 interface Jump {
   timeline: number;
   after: number;
@@ -23,10 +23,11 @@ interface ClusterLosses {
   jumps: Jump[];
   newestFull?: StoredFull;
   /**
-   * After most keys were lost, this has the number of keys before the loss. If the loss began a new timeline, it also has that timeline.
+   * Set after most keys were lost. `keys` is the number of keys before the loss. If etcd's history diverged with the loss, `forkedTo` is
+   * the number of the new history (timeline).
    */
   lostKeys?: { keys: number; forkedTo: number | undefined } | undefined;
-  /** The timeline on which a different cluster was found at the endpoints. */
+  /** The number of the history (timeline) that began when a different etcd cluster was found at the endpoints. */
   replacedIn?: number | undefined;
 }
 
@@ -81,8 +82,8 @@ export class LossMetrics {
       origins.some((one) => (one.source ?? one).timeline < later);
     const { lostKeys, replacedIn } = losses;
     const areKeysBack = lostKeys !== undefined && keys !== undefined && !areMostKeysLost(lostKeys, { keys });
-    // After a loss that began a new timeline, also require a restore. A normal key count alone is not enough, because clients may fill an
-    // empty etcd with new keys while the old keys stay lost.
+    // If the history diverged when the keys were lost, only a restore resolves the loss. A normal key count is not enough, because clients
+    // may fill an empty etcd with new keys while the old keys stay lost.
     if (areKeysBack && (lostKeys.forkedTo === undefined || isRestoredFromBefore(lostKeys.forkedTo))) {
       losses.lostKeys = undefined;
       lost.set({ cluster, what: 'keys' }, 0);

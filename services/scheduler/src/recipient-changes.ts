@@ -1,8 +1,8 @@
 import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
 /**
- * For this long after a change to a set of encryption recipients, another change to the same set is ignored. If two uploaders had different
- * recipient files, the recipients would alternate, and almost every delta would trigger a full snapshot.
+ * After the encryption recipients change to a given set, a second change to that same set is ignored for this long. Two uploaders with
+ * different recipient files would make the recipients alternate. Without this pause, almost every delta would then trigger a full snapshot.
  */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 

@@ -16,8 +16,8 @@ export interface RecurringJob {
   /** Returns whether a task would have anything to do now. Without this function, a task is always requested. */
   hasWork?: () => Promise<boolean>;
   /**
-   * Returns the time up to which all ticks are covered, or undefined while that is unknown. A job without this function does not
-   * catch up on missed ticks.
+   * Returns the time up to which the work for all scheduled times is done, or undefined while that is unknown. A job without this function
+   * does not catch up on scheduled times that it missed.
    */
   coveredUntilMs?: (last: LastDone | undefined) => Promise<number | undefined>;
   /** Returns whether a task that succeeded must be run again, regardless of the schedule. */
@@ -26,7 +26,7 @@ export interface RecurringJob {
   onReadError?: (error: unknown) => void;
 }
 
-/** Minimum delay before a garbage collection retries the objects that it could not delete. It applies if the grace period is shorter. */
+/** The minimum delay before a garbage collection retries objects that it could not delete. A longer grace period replaces this delay. */
 const GC_AGAIN_MS_MIN = 60_000;
 /** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
 const FIRST_FULL_MS = 20_000;
@@ -52,8 +52,8 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 /**
- * Returns the time up to which a job's work is done. That is normally the end of its last successful task. The scheduled time of the newest
- * completed task is used instead if it is later, or if a task has failed since.
+ * Returns the time up to which a job's work is done. That is normally the time at which its newest successful task ended. The task's
+ * scheduled time is used instead in two cases: if it is later than that end, or if another task has failed since.
  */
 function doneUntilMs(last: LastDone | undefined): number | undefined {
   const times = [last?.tick, last?.ok === true ? last.finishedAt : undefined].filter((time) => time !== undefined);
@@ -61,8 +61,8 @@ function doneUntilMs(last: LastDone | undefined): number | undefined {
 }
 
 /**
- * Builds `coveredUntilMs` for tasks that work on existing backups. Until such a task has run once, a scheduled time is treated as missed
- * only if it comes after a full snapshot.
+ * Builds `coveredUntilMs` for a job that works on existing backups. Until the job has run once, a scheduled time counts as missed only if a
+ * full snapshot already existed at that time.
  */
 function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
@@ -163,7 +163,8 @@ function copyJob(
         ...(['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
         port.lastDone('copy', spec.name, destination),
       ]);
-      // An off-site copy is always due once backups exist, because pins and keys change in the store without any task.
+      // An off-site copy always has work once backups exist. Pins and encryption keys can change in the store without any task reporting
+      // it.
       if (replica) return doneUntilMs(full) !== undefined || delta?.ok === true;
       const state = {
         lastFullMs: doneUntilMs(full),

@@ -58,7 +58,9 @@ export function lossOf({ kind, ok, summary }: TaskResult): LossFacts {
   };
 }
 
-/** Returns the restores that led to the timeline of a full snapshot, from the summary of the snapshot's task. */
+/**
+ * Returns the earlier restores of etcd that led to the history in a full snapshot. They are read from the summary of the snapshot's task.
+ */
 export function restoresIn(summary: TaskResult['summary']): Origin[] {
   return originSchema().array().safeParse(summary['origins']).data ?? [];
 }
@@ -68,7 +70,9 @@ export function edgeVerdict({ kind, ok, summary }: TaskResult): unknown {
   return kind === 'full' && ok ? recordOf(summary['edge'])['verdict'] : undefined;
 }
 
-/** Returns the test restores of a verification. `to` is the restored revision, and `unusable` says why no working etcd started on it. */
+/**
+ * Returns the test restores of a verification. `to` is the restored revision. `unusable` says why etcd did not work on the restored data.
+ */
 export function chainProofs({
   kind,
   ok,

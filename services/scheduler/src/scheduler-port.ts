@@ -34,8 +34,8 @@ export function busPort(bus: Bus): SchedulerPort {
   const done = lastDone(bus);
   const recorded = positions(bus);
   /**
-   * For each cluster, the last stream message that the uploader was found to have reached, and the revision of the uploader's position
-   * record at that time.
+   * A cache with one entry per cluster. It holds the newest stream message that is known to be uploaded. It also holds the KV revision that
+   * the uploader's progress record had at that time.
    */
   const recordedHeads = new Map<string, { sequence: number; storedAt: string; revision: number }>();
   return {

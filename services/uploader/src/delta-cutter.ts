@@ -18,7 +18,7 @@ import {
 export interface CutPosition {
   timeline: number;
   revision: Revision;
-  /** The RevisionDigest of the rows of `revision`, or null if it is unknown. It is in sealed form if it comes from an encrypted delta. */
+  /** The RevisionDigest of the changes in `revision`, or null if unknown. From an encrypted delta, it comes in protected (sealed) form. */
   digest: string | null;
   /** The sequence of the last stream message that has been uploaded. */
   sequence: number;
@@ -31,7 +31,10 @@ export type CutStep =
       key: string;
       delta: FinishedDelta;
       position: CutPosition;
-      /** The sequence of the last stream message that has rows. Later messages up to the position contain only lease records. */
+      /**
+       * The sequence of the last stream message with key changes (rows). The messages after it, up to the position, hold only lease
+       * records.
+       */
       rowsSequence: number;
     }
   /** Lease records that arrived after the last rows. They are uploaded in the same way as a delta. */
@@ -45,7 +48,7 @@ export type CutStep =
 export interface CutOptions {
   cluster: string;
   /**
-   * The position from which to continue. If it is undefined, nothing was ever recorded, and rows are used from the first start event on.
+   * The position from which to continue. It is undefined if no upload was ever recorded. Conversion then begins at the first `start` event.
    */
   from: CutPosition | undefined;
   events: AsyncIterable<EventRead>;
@@ -58,8 +61,8 @@ export interface CutOptions {
   packing?: Packing;
   signal?: AbortSignal;
   /**
-   * Called for events that are ignored because they do not continue the recorded history. Such events have no start event before them,
-   * follow a gap, or belong to another timeline.
+   * Called for each event that is ignored because it does not continue the recorded history. An event is ignored if no `start` event
+   * precedes it, if revisions are missing before it, or if it belongs to a diverged history (another timeline).
    */
   onUnanchored: (event: EventRead) => void;
   /** Called for the rows that go into the next delta. They are valid only during the call. */
@@ -124,8 +127,8 @@ class DeltaCutter {
       this.#options.onUnanchored(event);
       return;
     }
-    // Skip events that were uploaded but not yet trimmed from the stream. They must not affect the next object, so their leases are ignored
-    // too.
+    // Skip events that were already uploaded, but are still in the stream. They must not affect the next object, so their lease records are
+    // ignored too.
     if (event.lastPartSequence <= this.#position.sequence && event.last <= this.#position.revision) return;
     const { rows, rowBlock } = event;
     const fromRow = rows === undefined ? 0 : rows.firstRowAbove(this.#position.revision);
@@ -205,8 +208,8 @@ class DeltaCutter {
 }
 
 /**
- * Returns whether the rows continue from the position without a gap. The code that reads the stream may not have checked this for the first
- * message.
+ * Returns whether the event's revisions directly follow the uploaded revisions. The code that reads the stream may not have checked this
+ * for the first message that it read.
  */
 function isAnchored({ timeline, first }: RowsRead, position: CutPosition): boolean {
   return timeline === position.timeline && first <= position.revision + 1;

@@ -34,7 +34,7 @@ export interface DeltaTaskOptions {
 
 /** Maximum number of start events that are listed in a task's history entry. The newest are kept. */
 const STARTS_MAX = 16;
-/** Maximum number of times that another uploader may update the position first, before the task is returned to the queue. */
+/** How often this task may lose the race with another uploader to record the upload position. After that, the task returns to the queue. */
 const RACES_MAX = 20;
 /**
  * A task older than this is considered late, as after an outage of the store. While a task waits, no other delta task can be queued for its
@@ -67,8 +67,8 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
   let before: Recorded | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readRecorded(task.cluster, options);
-    // If messages disappear while the position is unchanged, no other uploader has trimmed them. NATS has then lost them, and the loss is
-    // reported.
+    // An uploader always advances the position before it trims messages. If messages disappear while the position is unchanged, NATS must
+    // have lost them, and the loss is reported.
     const alone = before !== undefined && recorded.revision === before.revision;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
@@ -92,8 +92,9 @@ interface DeltaSummary {
 }
 
 /**
- * Makes one pass over the stream. `overtaken` means that the position must be read again, usually because another uploader moved it.
- * `alone` is true if the position has not moved since the last pass, so that missing messages are lost and were not trimmed.
+ * Makes one pass over the stream. The result `overtaken` means that the upload position must be read again, usually because another
+ * uploader moved it. `alone` is true if the position has not moved since the previous pass. In that case no other uploader has trimmed the
+ * stream, so any missing message is lost.
  */
 async function cutOnce(
   task: DeltaTask,
@@ -177,9 +178,9 @@ async function cutOnce(
 }
 
 /**
- * Returns the recorded upload position, or recovers it from the repository if NATS has lost the newest position. The recovered position
- * must be after the rows that were already trimmed from the stream. Otherwise there would be a gap between the position and the stream's
- * events.
+ * Returns the recorded upload position. If NATS has lost the newest position, it is recovered from the repository. The recovered position
+ * must cover all events that were already trimmed from the stream. Otherwise revisions would be missing between the position and the
+ * stream's first event.
  */
 async function recoverPosition(
   { position }: Recorded,
@@ -200,7 +201,8 @@ async function recoverPosition(
 }
 
 /**
- * Thrown if another uploader has uploaded and trimmed the events during the read. The remaining events must not become a separate object.
+ * Thrown if another uploader uploads and trims events while this task is reading them. This task must then not upload the remaining events
+ * as a separate object.
  */
 class TrimmedMeanwhile extends Error {}
 
@@ -213,8 +215,8 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
 }
 
 /**
- * Makes sure that a timeline's record is written. A full snapshot may begin a new timeline before the timeline's first delta exists. The
- * timeline's start event then appears to be handled already, although its record is still missing.
+ * Makes sure that `timeline.json` is written when etcd's history diverges and a new timeline begins. A full snapshot may begin the timeline
+ * before its first delta exists. The timeline's `start` event then looks as if it had been handled, although the file is still missing.
  */
 async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
@@ -231,9 +233,10 @@ async function* withTimelineRecorded(
 }
 
 /**
- * Returns the stream sequence to record after a task that uploaded nothing, or undefined if it is unchanged. The sequence moves back if
- * NATS has lost its last messages. New events reuse those sequence numbers, and would otherwise appear to be uploaded already. The sequence
- * moves forward past duplicates of uploaded events, which would otherwise trigger a task in every delta period.
+ * Returns the stream sequence to record after a task that uploaded nothing, or undefined if the sequence is unchanged. The sequence moves
+ * back if NATS has lost its newest messages. New events reuse the lost sequence numbers, and would otherwise appear to be uploaded already.
+ * The sequence moves forward if the stream has duplicates of uploaded events. Those duplicates would otherwise trigger a task in every
+ * delta period.
  */
 function coveredSequence(
   recorded: number,

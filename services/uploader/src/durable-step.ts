@@ -39,9 +39,9 @@ export async function makeDurable(step: CutStep, cluster: string, options: StepO
 }
 
 /**
- * Uploads a delta. An existing object with the same name and rows is accepted, even if it has fewer lease records. An uploader leaves such
- * an object if it crashes before saving its position. Rejecting the object would block an idle cluster's backups until the next write to
- * etcd.
+ * Uploads a delta. If an object with the same name and key changes already exists, it is accepted, even if it has fewer lease records. This
+ * happens when an uploader crashes after the upload but before saving its position. Rejecting the object would block an idle cluster's
+ * backups until the next write to etcd.
  */
 async function storeDelta(
   step: CutStep & { kind: 'delta' },
@@ -90,7 +90,7 @@ async function recordStart(
   if (pin !== undefined) reportPin(logger, pin);
 }
 
-/** Logs that the last state of a timeline was pinned, because the timeline has ended. */
+/** Logs that a history of the cluster (a timeline) has ended, and that its final state was pinned to protect it from deletion. */
 export function reportPin(logger: Logger, { cluster, id, timeline, revision }: PinRecord): void {
   logger.warn({ cluster, pin: id, timeline, revision }, 'Pinned the last state before the fork; unpin releases it');
 }

@@ -3,8 +3,8 @@ import { manifestKey, readInventory, type ObjectStore } from '@etcd-ops/core';
 
 /**
  * Detects that all full snapshots have disappeared from a store since the previous snapshot was taken. If so, it returns the time of that
- * previous snapshot. The time is added to the summary of the new snapshot, because a restorer that has just started could not detect the
- * loss otherwise.
+ * previous snapshot, which is added to the summary of the new snapshot. The restorer service reports such losses. If it has just started,
+ * that summary is its only evidence.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findEmptiedStore(

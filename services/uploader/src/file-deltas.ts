@@ -20,8 +20,8 @@ export interface FileDeltasOptions {
   /** The path of the verified database file. It must not be compacted beyond `after`, so that it contains every later row. */
   path: string;
   /**
-   * The file's hash in lower-case hex. It identifies where the rows of a delta came from. For rows from the event stream, the watcher's
-   * epoch serves that purpose.
+   * The file's hash in lower-case hex. Each delta records an id for the source of its changes, and this hash provides that id. Deltas from
+   * the event stream use the watcher's epoch instead.
    */
   fileSha256: string;
   cluster: string;
@@ -73,8 +73,8 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
-  // The epoch identifies where the rows of a delta came from. It is derived from the file's hash, so that a retry writes the same objects.
-  // Encrypted deltas get a random epoch instead, because the file's hash is no secret: the manifest shows it unencrypted.
+  // The epoch is an id for the source of a delta's changes. It is derived from the file's hash, so that a retry writes the same objects.
+  // Encrypted deltas need an epoch that cannot be guessed. They get a random epoch, because the manifest shows the file's hash unencrypted.
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
   let encoder = newEncoder({ ...options, epoch });
   for (const block of rowsAbove(file, after)) {

@@ -20,10 +20,11 @@ export interface FullOfTask {
 }
 
 /**
- * Finds an existing full snapshot that makes this task unnecessary. One exists, for example, if an uploader uploaded the snapshot and then
- * crashed before reporting it. Each manifest records its task's id, so the recent manifests are searched for that id. A task with `after`
- * comes from a watcher that has fallen behind at that revision. Any snapshot beyond that revision satisfies such a task, because the
- * watcher may have sent its request just after that snapshot was uploaded.
+ * Finds an existing full snapshot that makes this task unnecessary. For example, an uploader may have uploaded the snapshot and then
+ * crashed before reporting it. Each manifest records the id of its task, so the recent manifests are searched for this task's id.
+ *
+ * A task with `after` comes from a watcher that has fallen behind at that revision. The watcher may have sent its request just after a
+ * suitable snapshot was uploaded, so any snapshot newer than `after` is accepted.
  */
 export async function findFullOfTask(
   { id, cluster, createdAt, after }: FullTask,

@@ -18,8 +18,8 @@ export function fullBackoffMs(attempt: number, code: string, { spoolFullBackoffM
 
 /**
  * Ends a task that repeatedly runs out of disk space, instead of retrying it. The scheduler requests the snapshot again later. A cluster
- * can have only one full snapshot in the queue, so a waiting task would block the snapshot that a recovery requests. That snapshot might
- * succeed, because it is allowed to use more disk space.
+ * can have only one full snapshot in the queue, so a waiting task would block a snapshot that a recovery requests. The recovery's snapshot
+ * is allowed to use more disk space, so it might succeed.
  */
 export function endWithoutRoom(error: unknown, attempt: number, { spoolFullBackoffMs }: Pauses): unknown {
   if (!isOutOfSpace(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;

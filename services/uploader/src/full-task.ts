@@ -131,7 +131,7 @@ async function storeFull(
   const { anchor, source, spooled, checked } = full;
   const { clusterId, stale } = source;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: (full.packed ?? spooled).bytes });
-  // If a new timeline began during the download, it is unclear which timeline the snapshot belongs to.
+  // If etcd's history diverged during the download (a new timeline began), the snapshot could hold either the old or the new history.
   const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
     throw forked(cluster, anchor, 'a new timeline began during the snapshot');
@@ -164,8 +164,7 @@ async function storeFull(
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);
   }
-  // Upload the missed deltas before the snapshot. Once the snapshot is visible in the store, the history up to its revision is then
-  // complete.
+  // Upload the missed deltas before the snapshot. Whenever the snapshot is visible in the store, all revisions before it are there too.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
@@ -267,7 +266,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
   return Math.max(timeline, head?.newestTimeline ?? 0) + 1;
 }
 
-/** Uploads the rows after the last captured revision as deltas, if the task is a catch-up and the snapshot still contains all of them. */
+/** Uploads the revisions that the watcher missed as deltas. This happens only if the task is a catch-up, and the snapshot has them all. */
 async function catchUp(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },

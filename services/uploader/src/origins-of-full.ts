@@ -17,8 +17,8 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { FullBefore } from './lost-keys.ts';
 
 /**
- * The time limit of the search for the state from which a cluster was restored, so that the cluster's first snapshot is not delayed for
- * long. If the manifest records no such origin, the commands that need it search for it themselves.
+ * After a restore of the cluster, the uploader searches for the backed-up state that was restored (the origin). This time limit keeps the
+ * search from delaying the first snapshot for long. If the manifest records no origin, the commands that need one do their own search.
  */
 const TRACE_MS_MAX = 30_000;
 

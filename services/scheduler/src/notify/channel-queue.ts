@@ -15,7 +15,7 @@ export const EVENTS_MAX = 100;
 export const QUEUED_EVENTS_MAX = 500;
 const RATE_LIMIT_PAUSE_MS_FIRST = 10_000;
 const RATE_LIMIT_PAUSE_MS_MAX = 400_000;
-/** The longest backoff, so that a receiver that recovers gets the firing alerts within this time. */
+/** The longest backoff. After a receiver recovers, it gets the firing alerts within this time. */
 const OFFER_PAUSE_MS_MAX = 30_000;
 
 export interface QueueOptions {
@@ -50,7 +50,7 @@ export class ChannelQueue {
   readonly #channel: Channel;
   readonly #options: QueueOptions;
   #tail: Promise<unknown> = Promise.resolve();
-  /** The last batch, to which events are added until it is sent. */
+  /** The newest batch. Events are added to it until it is sent. */
   #openBatch: Batch | undefined;
   #queuedEvents = 0;
   #lastCallMs = -Infinity;

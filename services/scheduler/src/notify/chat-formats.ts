@@ -15,7 +15,7 @@ export interface ChatFormat {
   /** Escapes text, so that the chat does not interpret key names as mentions or links. */
   escape: (text: string) => string;
   request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
-  /** The fields of a response with status 200 that hold 0 or an error code. The list is empty if the HTTP status is enough. */
+  /** The fields in which a response with HTTP status 200 reports an error code, or 0 for success. Empty if the HTTP status is enough. */
   codeFields: readonly string[];
   /** Matches a response that has status 200 but reports a failure in its body. The capture group is the real HTTP status. */
   failure?: RegExp;
@@ -103,8 +103,8 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     rateCodes: [45_009, 45_033],
     causes: { 93_000: 'the key of the robot is wrong' },
   },
-  // Teams allows 60 messages in 30 s (MicrosoftDocs/msteams-docs, "Rate limiting for connectors"). Five texts with their cards stay below
-  // its size limit of 28 KB.
+  // Teams allows 60 messages in 30 s (MicrosoftDocs/msteams-docs, "Rate limiting for connectors"). With this text size, five texts and
+  // their cards together stay below the Teams size limit of 28 KB.
   teams: {
     title: 'Teams',
     hosts: /\.webhook\.office\.com$/,

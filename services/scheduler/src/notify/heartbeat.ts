@@ -63,8 +63,8 @@ export class Heartbeat {
       this.#refusals = [];
     } catch (error) {
       if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
-      // Report repeated failures if the monitor has never been reached. Such a monitor may not expect calls yet, and would then raise no
-      // alarm itself.
+      // Report repeated failures if no call has ever reached the external monitor. The monitor may not expect calls yet, and would then
+      // raise no alarm itself.
       const isUnusable = this.#isFailing && !this.#hasSucceeded;
       this.#isFailing = true;
       if (error instanceof DeliveryError && (isUnusable || !error.isTransient) && this.#refusals.length === 0) {

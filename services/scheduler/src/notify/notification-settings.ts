@@ -50,8 +50,8 @@ export function hasReceiver({ webhook, command }: Notifications): boolean {
 }
 
 /**
- * Returns the event kinds to send. Older JSON receivers do not know the kind `deletion`, so by default they get a deletion alarm as a
- * problem.
+ * Returns the event kinds to send. A JSON receiver written for an earlier etcd-ops version does not know the kind `deletion`. By default,
+ * JSON receivers therefore get a deletion alarm as a problem.
  */
 export function eventsWanted({ on, webhook }: Notifications): NotifiedEventKind[] {
   const isChat = CHAT_FORMATS.some((name) => name === webhook?.format);

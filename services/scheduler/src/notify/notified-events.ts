@@ -179,8 +179,8 @@ export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording
 }
 
 /**
- * Returns whether a user requested the task. The failure of such a task leaves no lasting problem, so it is sent as a one-time event,
- * without a later resolved notification.
+ * Returns whether a user requested the task. When a user's task fails, no lasting problem remains. The failure is therefore sent as a
+ * one-time event, and no resolved notification follows.
  */
 export function isUserRequest({ taskKind = '' }: Pick<NotifiedEvent, 'taskKind'>): boolean {
   return ['restore', 'undelete', 'rollback'].includes(taskKind);

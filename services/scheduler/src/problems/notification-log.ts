@@ -3,7 +3,9 @@ import { DISK_PROBLEMS } from '@etcd-ops/health';
 import { noticeSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { z } from 'zod';
 
-/** The storage of the log that all senders of an installation share. Both methods throw while it is unreachable. */
+/**
+ * Stores the log of sent alerts, which all sending processes of an installation share. Both methods throw if the storage is unreachable.
+ */
 export interface SharedLog {
   /** Returns undefined if there is no readable record, as after the loss of a disk. */
   read(): Promise<LoggedAlert[] | undefined>;
@@ -17,8 +19,9 @@ export type Changes = Map<string, LoggedAlert | undefined>;
 const fileSchema = z.object({ notices: z.array(noticeSchema), unshared: z.array(z.string()) });
 
 /**
- * Records which alerts were sent to which channels. The alert may be about the shared storage itself, so a change takes effect locally
- * first and is written to the shared storage later. A local file keeps unshared changes across a restart.
+ * Records which alerts were sent to which channels. An alert may be about the shared storage itself, so a change takes effect locally
+ * first, and is written to the shared storage later. Changes that are not yet written there are kept in a local file, so that they survive
+ * a restart.
  */
 export class NotificationLog {
   readonly #shared: SharedLog | undefined;

@@ -43,9 +43,9 @@ export interface Finding {
   group?: ProblemGroup | undefined;
   /** True if the services cannot decrypt the backups. The advice then asks the user to supply the private key. */
   lacksKey?: boolean | undefined;
-  /** Whether a standby found the problem. A standby may be able to reach fewer members than other daemons. */
+  /** Whether a standby daemon found the problem. A standby may be unable to reach some etcd members that other daemons can reach. */
   isOfStandby?: boolean;
-  /** Whether the problem is caused by a temporary wait of the daemon. Its alert does not fire during that wait. */
+  /** Whether the problem exists only because the daemon is temporarily waiting. The problem's alert does not fire during that wait. */
   isExpected?: boolean;
 }
 
@@ -72,7 +72,10 @@ export interface ObserveOptions {
   nowMs: number;
   /** All services run in this process, so none can be missing. */
   isAlone?: boolean;
-  /** Checks the cached state of repositories against the stores first. If they do not answer in time, `isCurrent` is false. */
+  /**
+   * If set, the cached state of each repository is first checked against its store. If a store does not answer in time, `isCurrent` is
+   * false.
+   */
   confirm?: true | undefined;
   /** Returns the details about a cluster that only this process knows. */
   factsOf?: (report: ClusterReport) => Promise<ClusterFacts>;
@@ -108,15 +111,15 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
     if (running?.['restorer'] !== false) return noDaemonObservation(error);
     return partialObservation(judgeServices(running).map((problem) => ({ problem })));
   }
-  // Look up the running services if the restorer's reply does not list them. It lists them only if it has cached them for a recent request.
+  // The reply of the restorer service lists the running services only if a recent request has cached them. Otherwise look them up here.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
   const judged = judgeClusters(await Promise.all(reports.map(factsOf)), isAlone ? undefined : services, nowMs);
   return withNodes({ ...withApply(judged, lastApply), isCurrent: judged.isCurrent && isConfirmed }, nodes);
 }
 
 /**
- * Adds the problems of the last `etcd-ops apply`. Their alerts are not resolved by a reply from a restorer of version 0.7, or from a
- * restorer that has not searched the stores yet.
+ * Adds the problems of the most recent `etcd-ops apply`, which the restorer service reports. That service cannot report them if it runs
+ * version 0.7, or has not searched the stores yet. Its reply then does not resolve their alerts.
  */
 function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']): Observation {
   const isKnown: Record<string, boolean> = {
@@ -131,8 +134,8 @@ function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']
 }
 
 /**
- * Adds the problems of NATS nodes. A restorer that has just started measures the duration of such a problem from zero, and that must not
- * resolve the alert.
+ * Adds the problems of NATS nodes. The restorer service measures how long such a problem has lasted, and starts from zero after a restart.
+ * That reset must not resolve the alert.
  */
 export function withNodes(observation: Observation, nodes: FleetAnswer['degradedNodes']): Observation {
   const problems = judgeNodes(nodes, { isAlert: true });
@@ -179,7 +182,7 @@ export function judgeClusters(
     }
     known.set(cluster, knownSources(facts, problems, nowMs));
   }
-  // Keep sending heartbeats if the heartbeat itself is the only failing channel. Only a further heartbeat can show that it works again.
+  // Keep sending heartbeats if the heartbeat is the only failing notification channel. Otherwise its recovery could never be noticed.
   const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
   const allowsCall = (own: Invariants): boolean =>
     isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);
@@ -216,7 +219,8 @@ function knownSources(
   const has = (...ids: HealthProblem['id'][]): boolean => problems.some(({ id }) => ids.includes(id));
   const isCaptured = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
-  // An outage of etcd hides other problems of the members, and the task failures that it causes. Both are then treated as unknown.
+  // An outage of etcd hides other problems of the members, and also causes task failures. The state of both members and tasks is then
+  // treated as unknown.
   const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split', 'majority-elsewhere');
   return {
     members: !hasOutage && (etcd !== undefined || !isCaptured),
@@ -232,8 +236,8 @@ function visibilityCheck(
   return ({ cluster, id }) => {
     if (cluster === undefined) return id === 'no-daemon' || areServicesKnown;
     const sources = known.get(cluster);
-    // Resolve the alerts of a cluster that was removed. If NATS has no cluster at all, keep the alerts, because NATS has more likely lost
-    // its data.
+    // Resolve the alerts of a cluster that was removed. If NATS lists no cluster at all, keep the alerts. It is more likely that NATS has
+    // lost its data than that every cluster was removed.
     if (sources === undefined) return known.size > 0;
     if (id in ETCD_PROBLEMS) return sources.members;
     return id in SERVICE_PROBLEMS ? sources.tasks : sources.members && sources.repository;

@@ -45,8 +45,8 @@ const STEP_MS = 1_000;
 /** How long a metrics scrape waits for a new observation. After this time, the scrape gets the previous observation. */
 const SCRAPE_WAIT_MS = 2_000;
 /**
- * After a restart, how long a task that failed earlier has for another attempt before its alert becomes pending. The wait is there because
- * users often restart after fixing the cause.
+ * The grace period after a restart for tasks that failed before the restart. Users often restart after fixing the cause, so a task gets
+ * this long for another attempt before its alert becomes pending.
  */
 const RETRY_WAIT_MS = 900_000;
 
@@ -84,7 +84,7 @@ export class ProblemMonitor {
   #observing: Promise<void> | undefined;
   #cannotObserve = false;
   #heartbeat: Heartbeat | undefined;
-  /** When an observation last allowed a heartbeat. */
+  /** When a health check last found that the heartbeat may be sent. */
   #confirmedMs = -Infinity;
 
   constructor(options: MonitorOptions) {
@@ -143,7 +143,8 @@ export class ProblemMonitor {
       if (readAsStandby !== undefined) forgetLastStored(gauges);
       for (const [cluster, last] of lastStored ?? []) noteLastStored(gauges, cluster, last);
       invariant.reset();
-      // A standby may have read the repository minutes ago, so a problem that was observed since takes precedence over that read.
+      // A standby daemon may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old
+      // data.
       const isQuiet = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
@@ -164,8 +165,8 @@ export class ProblemMonitor {
   /** Returns whether the event of a failed task is suppressed because an alert covers it. Nothing is suppressed if `on` lists `failure`. */
   covers(finding: Finding): boolean {
     if (this.#options.settings?.on !== undefined || this.#cannotObserve || this.#announcer === undefined) return false;
-    // Also suppress a failure whose cause other clusters share. It persists until the task succeeds, so it is sent later with its alert
-    // group.
+    // Also suppress a failure if other clusters have the same cause. The failure persists until the task succeeds, so it is sent later,
+    // together with the alerts of those clusters.
     return this.#announcer.covers(finding) || this.#latest.isShared?.(finding) === true;
   }
 
@@ -241,8 +242,8 @@ export class ProblemMonitor {
   }
 
   /**
-   * Passes an observation to the announcer. While a store is unreachable, its tasks wait instead of failing. A receiver that subscribes
-   * only to failed tasks therefore gets the store's outage instead.
+   * Passes the result of a health check (an observation) to the announcer, which sends the alerts. While a store is unreachable, its tasks
+   * wait instead of failing. A receiver that subscribes only to failed tasks would hear nothing, so it is sent the store's outage.
    */
   #announce(observation: Observation): void {
     const findings = observation.findings.filter(

@@ -13,8 +13,8 @@ import type { SharedLog } from './notification-log.ts';
 const TIMEOUT_MS = 5_000;
 const BYTES_MAX = 1024 * 1024;
 /**
- * How many older records are kept. A sender that has just read an older record must find that the next record number is already in use, so
- * that its write fails.
+ * How many outdated records are kept. A process that has read an outdated record tries to write the next record number. That write must
+ * fail, so the record with that number must still exist.
  */
 const RECORDS_KEPT = 4;
 

@@ -24,8 +24,8 @@ export class SenderLease {
   #isHeld = false;
 
   /**
-   * @param standsBack Returns true if this scheduler should leave the lease to another scheduler, because that one has a file of the
-   * notification settings that this one is missing.
+   * @param standsBack Returns true if this scheduler should leave the lease to another scheduler. That is the case if the notification
+   * settings name a file that is missing here, but that the other scheduler has.
    */
   constructor(bus: Bus, standsBack = (): boolean => false) {
     this.#standsBack = standsBack;
@@ -45,9 +45,9 @@ export class SenderLease {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
-      // After an error, the holder of the lease keeps sending, and so does a scheduler that has never read the lease. With the NATS
-      // permissions of version 0.4, no lease is possible. All schedulers then send, and their shared consumer delivers each event to only
-      // one of them.
+      // After an error, the holder of the lease keeps sending. A scheduler that has never been able to read the lease also sends. The NATS
+      // permissions of version 0.4 do not allow a lease at all. All schedulers then send, but their shared JetStream consumer delivers each
+      // event to only one of them.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#terms++;

@@ -11,7 +11,7 @@ const NODES_MAX = 20;
 const SETTINGS_MAX = 50;
 
 interface Lost {
-  /** The removals of the deletion, without the contents of deleted namespaces and CRDs. */
+  /** The keys that the deletion removed, excluding the contents of deleted namespaces and CRDs. */
   removals: readonly SummaryRemoval[];
   /** The objects that deserve an alarm by themselves, such as volumes in use. */
   vital: readonly VitalLoss[];
@@ -52,8 +52,8 @@ export async function weighAccident(
   const key = `${registry}/namespaces/${namespaceName}`;
   const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
   const namespace = objectOf(stored);
-  // Do not treat an encrypted namespace with disks as recent. The alarm for an encrypted claim usually stays open even after recovery, so
-  // grouping such alarms into a series would hide the next lost disk.
+  // Do not treat an encrypted namespace with disks as recently created, because its alarm could then be merged with similar alarms into a
+  // series. The alarm for an encrypted volume claim usually stays open even after recovery, so merging would hide the next lost disk.
   const isRecent =
     namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
@@ -124,7 +124,9 @@ function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'>
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** Returns the common namespace of recently created workloads as their pattern, because a CI pipeline may apply them for each run. */
+/**
+ * Returns the namespace that recently created workloads share, as the name pattern of their alarm. A CI pipeline may recreate them per run.
+ */
 function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     applications.map((one) => (one.isYoung === true ? one.location.namespace : undefined)),
