@@ -5,8 +5,8 @@ type DurableState = NonNullable<ClusterReport['durable']>;
 
 /**
  * Returns the newest revision that has been uploaded to the repository. The uploader's `position` advances only with deltas, so the last
- * full snapshot is newer if deltas are disabled. Timelines are compared before revisions, because the revision can go back when etcd is
- * restored.
+ * full snapshot is newer if deltas are disabled. A restore of etcd can lower the revision, and then begins a new numbered history (a
+ * timeline). Timeline numbers are therefore compared before revisions.
  */
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);
@@ -21,8 +21,8 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
 }
 
 /**
- * Returns when the changes in the last delta were captured. The upload time is not used, because it may be much later, for example after a
- * restart. The delta does not contain the writes between the two times.
+ * Returns when the changes in the newest delta were captured. The upload may happen much later, for example after a restart. The upload
+ * time would be misleading, because the delta does not contain the writes made between capture and upload.
  */
 function capturedAt({ deltaKey = '', updatedAt }: Position): string {
   const delta = parseObjectKey(deltaKey);

@@ -45,8 +45,8 @@ export async function findJob(
 }
 
 /**
- * Describes the last restore of the past hour that has not failed. The user may not know about that restore, because the client may have
- * timed out before the reply arrived.
+ * Describes the newest restore of the past hour, ignoring failed restores. The user may not know about that restore, because the client may
+ * have timed out before the reply arrived.
  */
 export async function describeEarlierRestore(
   cluster: unknown,

@@ -59,8 +59,8 @@ const KEYS_MAX = 8;
 
 /**
  * Joins the many small deltas of each finished time window into one object, so that a restore needs fewer downloads. It does not contact
- * etcd, and leaves deleting the small deltas to retention. In the summary, `skipped` counts the windows that failed, and `locked` the
- * encrypted ones for which this restorer has no keys.
+ * etcd. Retention deletes the small deltas later. In the summary, `skipped` counts the windows that failed. `locked` counts the windows
+ * that are encrypted with keys that this service does not have.
  */
 export async function runMergeTask({ spec, store, clock, context, ...rest }: MergeTaskOptions): Promise<TaskOutcome> {
   const { signal, progress } = context;

@@ -17,8 +17,8 @@ interface Health {
 }
 
 /**
- * Exports the health of the clusters that this process captures as metrics. The series of an unknown value is removed, because both 0 and
- * the last known value would be misleading.
+ * Exports metrics for the health of the clusters that this process captures. If a value is unknown, its time series is removed, because
+ * both 0 and the last known value would be misleading.
  */
 export class HealthMetrics {
   readonly #health = new Map<string, Health | undefined>();

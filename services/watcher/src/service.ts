@@ -32,8 +32,8 @@ import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
 import { spreadOf } from './fleet/spread.ts';
 
 /**
- * The delay between releasing two clusters, so that another watcher can acquire the first cluster before each watcher's share is
- * recalculated.
+ * The delay after releasing one cluster and before releasing the next. It lets another watcher acquire the released cluster before each
+ * watcher's share of the clusters is recalculated.
  */
 const YIELD_PAUSE_MS = 2_000;
 /**
@@ -44,11 +44,14 @@ const UNOWNED_MS_MAX = 8_000;
 /** Maximum number of captures that may start at the same time, and the longest time for which a slow start may delay the next capture. */
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
-/** Minimum interval between two renewals of writer records by one watcher. With 333 clusters, each record is renewed every 5.6 minutes. */
+/**
+ * For each cluster, the watcher regularly renews a record in the store that shows it as active (the writer record). This is the minimum
+ * interval between any two of its renewals. With 333 clusters, each record is renewed every 5.6 minutes.
+ */
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
 const LATER_PERIOD_MS = 250;
-/** Minimum interval between two checks for changed etcd users by one watcher. With 333 clusters, each is checked every 7 seconds. */
+/** The minimum interval between any two of a watcher's checks for changed etcd users. With 333 clusters, each is checked every 7 s. */
 const AUTH_PACE_MS = 20;
 /** Minimum interval between two routine queries of a cluster's revision or members. A thousand clusters need one query every 11 ms. */
 const POLL_PACE_MS = 8;
@@ -56,8 +59,8 @@ const POLL_PACE_MS = 8;
 /**
  * Creates the watcher service. For each cluster that this process owns, it captures every change into the cluster's event stream. Any
  * number of replicas can run.
- * @param fence How this process is fenced if etcd has diverged from the backups. With the kind `file`, the fence is a file that only a
- * daemon's standby election maintains.
+ * @param fence How this process is prevented from writing (fenced) if etcd has diverged from the backups. The kind `file` uses a marker
+ * file. Only a daemon maintains that file, as part of the election between active and standby daemons.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
@@ -166,8 +169,9 @@ function claimsOf(options: {
 }
 
 /**
- * Manages a cluster whose deltas are disabled. The uploader creates the writer record with the first full snapshot. This function then
- * keeps renewing that record, because nothing else shows that this daemon or fleet is running.
+ * Manages a cluster whose deltas are disabled. With the first full snapshot, the uploader creates the writer record, an object in the store
+ * that names the active daemon or fleet. This function then keeps renewing that record, because nothing else shows that this daemon or
+ * fleet is running.
  */
 async function manageWithoutDeltas(
   job: {
@@ -251,7 +255,7 @@ function createOwnerKey(options: {
   now: () => number;
   /** Returns the status of the capture, which is stored in the key at each renewal. */
   facts?: () => CaptureFacts | undefined;
-  /** Returns the key that a dead owner left behind. That key is replaced only if its revision has not changed. */
+  /** Returns the key that a dead owner left behind. That key is replaced only if its KV revision has not changed in the meantime. */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
   const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;

@@ -121,7 +121,8 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       answer: settingsAnswerSchema,
       handler: async ({ cluster }) => {
         const settings = listSettings(specOf(context, cluster), restoreRoots);
-        // Finding the restorers on the members' hosts needs NATS. If that fails, the settings are returned without them.
+        // NATS is needed to find the instances of this service that run on the members' hosts. If the search fails, return the settings
+        // alone.
         const pools = await memberPools(context, cluster).catch(() => []);
         return pools.length === 0 ? settings : { ...settings, memberPools: pools };
       },
@@ -146,9 +147,9 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
 }
 
 /**
- * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. The reply contains
- * `reader`, which identifies a NATS subject of that restorer. Further requests use this subject, so they go to the restorer that already
- * has the revision open.
+ * Serves `etcdops.view`, through which the web console browses backups. Any instance of this service may answer the first request. The
+ * reply contains `reader`, which identifies a NATS subject of that instance. Further requests use this subject, so they go to the instance
+ * that already has the revision open.
  */
 export function createViewsApi(sessions: ReadSessions, views: ClusterViews): ApiEndpoint[] {
   const reader = `view.${sessions.reader}`;

@@ -13,10 +13,12 @@ import {
 const READS = { readsAhead: 8 };
 
 /**
- * Returns the *forgotten* clusters in a store. These are clusters that a previous fleet backed up until that fleet was lost, and that are
- * missing from the current fleet. Such a cluster is recognised by its last writer record. The writer in that record also backed up one of
- * the current clusters (`own`), and stopped renewing both records at about the same time. This rule excludes the clusters of other fleets,
- * and clusters that were removed earlier.
+ * Returns the *forgotten* clusters in a store. When a lost fleet is rebuilt, these are the clusters that it backed up before, but that were
+ * not added again.
+ *
+ * A fleet keeps renewing a record in the repository of each of its clusters. A cluster counts as forgotten if its newest record comes from
+ * a fleet that also backed up one of the current clusters (`own`). That fleet must have stopped renewing both records at about the same
+ * time. This rule excludes the clusters of other fleets, and clusters that were removed earlier.
  */
 export async function findForgotten(
   store: ObjectStore,

@@ -2,8 +2,8 @@ import { clusterKey, isPoolServed, owners, poolsWithoutRestorer, type Bus } from
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Returns the voting members that can be restored directly on their own hosts. A pool is a named queue of restore tasks. A restorer on a
- * member's host serves the pool with that member's name.
+ * Returns the voting members that can be restored directly on their own hosts. For that, an instance of the restorer service must run on
+ * the member's host. It takes restore tasks from a queue (a pool) that is named after the member.
  */
 export async function memberPools(
   { bus, ops }: Pick<ServiceContext, 'bus' | 'ops'>,
@@ -18,12 +18,12 @@ export async function memberPools(
   );
 }
 
-/** Returns the names of the members whose pools have a running restorer. If there are fewer than two, the result is empty. */
+/** Returns the members whose task queue (pool) is served by a running restorer service. With fewer than two, the result is empty. */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
-  // The quick check misses a restorer that is between two pull requests, so a slower check follows. The slower check is skipped if no pool
-  // was found at all, as in most fleets.
+  // The quick check misses a worker that is between two JetStream pull requests, so a slower check follows. The slower check is skipped if
+  // the quick check found no worker at all, as in most fleets.
   if (!seen.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,

@@ -45,8 +45,8 @@ const LISTING_TTL_MS = 2_000;
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
 /**
- * The delay before the first inspection of the repositories. It is short, because a repair can rewrite a lost metadata record only if an
- * inspection has read that record before the loss.
+ * The delay before the first inspection of the repositories. A lost metadata file can be rewritten only if an inspection read it before it
+ * was lost, so the delay is short.
  */
 const FIRST_RECONCILE_MS = 15_000;
 

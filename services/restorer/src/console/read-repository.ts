@@ -40,10 +40,15 @@ export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
   readonly #loadIdentities: IdentityLoader;
   readonly #stop: AbortSignal;
-  /** The time at which a test restore was last requested, tracked separately for requests with and without an available decryption key. */
+  /**
+   * When a test restore was last requested. There are two entries: one for when a decryption key is available, and one for when it is not.
+   */
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
-  /** The state of the repository with which probes compare. It is set only if the last inspection found nothing left to repair. */
+  /**
+   * The state of the repository that the cheap checks (probes) compare against. It is set only if the last inspection left nothing to
+   * repair.
+   */
   #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /**
    * True if repairs were not allowed during the last inspection. When they are allowed again, a new inspection is forced, because a loss of
@@ -137,8 +142,8 @@ export class RepositoryReader implements RepositorySource {
   }
 
   /**
-   * Returns whether the repository's only problem is still that it waits for its first test restore, or for `gc confirm`. That state can
-   * last for days or months, so it must not cause a complete inspection every minute.
+   * Returns whether the repository is still only waiting, either for its first test restore or for `gc confirm`, and has no other problem.
+   * The wait can last for days or months, so it must not cause a complete inspection every minute.
    */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));

@@ -8,17 +8,17 @@ import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core'
  * changes that other programs make to a store.
  */
 const PERIOD_MS = 10 * 60_000;
-/** The inspection interval per cluster in a large fleet. With a thousand clusters, each repository is inspected once an hour. */
+/** In a large fleet, the inspection interval is this value times the number of clusters. For a thousand clusters, that is one hour. */
 const PERIOD_MS_PER_CLUSTER = 3_600;
 /** The shorter inspection interval for a repository with a problem, so that the status shows soon when the problem is fixed. */
 const TROUBLED_PERIOD_MS = 60_000;
 /** The problems that only the passing of time resolves. They do not shorten the inspection interval. */
 export const LASTING = new Set(['gap', 'backups-lost']);
-/** A repository that has received new deltas is probed this many times per inspection interval. */
+/** A repository that has received new deltas gets this many cheap checks (probes) per inspection interval. */
 const PROBES_IN_PERIOD = 12;
 /**
- * The pause between two inspections. The short pause applies to probes, because they are cheap. It also applies to the first inspection of
- * each repository, because the heartbeat waits for those.
+ * The pause between two inspections. The short pause applies to the cheap checks (probes). It also applies to the first inspection of each
+ * repository, because no heartbeat is sent until every repository has been inspected.
  */
 const PAUSE_MS = { usual: 250, short: 25 };
 /** Limits for `confirm`: the number of clusters per call, the timeout, and how long a result that missed the timeout stays usable. */
@@ -35,8 +35,8 @@ const TASKS = ['full', 'verify'];
 export interface RepositorySource {
   /**
    * Inspects the whole repository. Returns undefined if the inspection gave no result.
-   * @param recent The result of the last inspection. It is given if the inspection is repeated early only because that result has a
-   * problem.
+   * @param recent The result of the previous inspection. It is passed if that result has a problem, and the problem is the only reason for
+   * inspecting again early.
    */
   read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
   /** Runs a cheap probe. Returns true if the last inspection found nothing to repair, and its result is still valid. */
@@ -137,7 +137,7 @@ export class RepositoryReadings {
   addTo(report: ClusterReport): ClusterReport {
     const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(report.cluster) ?? {};
     if (reading === undefined) return report;
-    // Let the result expire later than one interval, because the next inspection may have to wait for the inspections of other clusters.
+    // Keep the result valid for longer than one interval, because the next inspection may be queued behind those of other clusters.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
     return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
@@ -165,7 +165,7 @@ export class RepositoryReadings {
   #dueWork(report: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
     const { tasks, reading, readMs, checkedMs, revision, running } = this.#stateOf(report);
     if (running !== undefined) return undefined;
-    // Intervals are aligned to the clock, so that all restorers read at about the same time and report the same state.
+    // Intervals are aligned to the clock, so that all instances of this service read at about the same time and report the same state.
     const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
     if (tasks !== taskFingerprint(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');

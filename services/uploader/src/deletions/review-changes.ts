@@ -189,7 +189,10 @@ interface Kept {
   needsSummary: boolean;
 }
 
-/** Chooses the events for the summary. Routine removals are dropped, unless they may be cascading deletions caused in an earlier delta. */
+/**
+ * Chooses the events for the index of deletions (the summary). Routine deletions are dropped, unless a deletion in an earlier delta may
+ * have caused them.
+ */
 function keptEvents(
   events: readonly KeyEvent[],
   deletions: readonly ListedDeletion[],

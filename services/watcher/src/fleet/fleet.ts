@@ -25,16 +25,16 @@ export interface FleetOptions {
 }
 
 /**
- * The number of clusters up to which a watcher renews each owner key at the configured interval. With more clusters, the interval is
- * longer.
+ * Each cluster has a NATS KV key that names its owner. A watcher with up to this many clusters renews those keys at the configured
+ * interval. With more clusters, the interval is longer.
  */
 const OWNERS_AT_FULL_RATE = 100;
 /** Interval between checks for watchers whose heartbeats have stopped. */
 const CHECK_MS = 250;
-/** Delay between the attempts of successive candidates to acquire an unowned cluster, so that they do not compete. */
+/** Watchers try in turn to acquire an unowned cluster. This is the delay between their attempts, so that they do not compete. */
 const STAGGER_MS = 500;
 /**
- * The time within which this watcher's own heartbeat must arrive on the KV watch after it was stored. Otherwise the watch is considered
+ * After this watcher stores a heartbeat, the heartbeat must come back on its KV watch within this time. Otherwise the watch is considered
  * broken, and is reopened.
  */
 const ECHO_TIMEOUT_MS = 2_000;
@@ -60,8 +60,8 @@ export class Fleet {
   /** TTL of a key that is not renewed. */
   #ttlMs = 0;
   /**
-   * The KV revisions of two of this watcher's own heartbeats: the newest that has arrived on the watch, and the oldest that was stored but
-   * has not arrived yet.
+   * Two KV revisions that track this watcher's own heartbeats. One belongs to the newest heartbeat that has come back on the KV watch. The
+   * other belongs to the oldest heartbeat that was stored, but has not come back yet.
    */
   #echoedRevision = 0;
   #awaitedEcho: { revision: number; sinceMs: number } | undefined;
@@ -109,7 +109,7 @@ export class Fleet {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
-  /** Returns the owner key that a dead watcher left behind. The highest-ranked candidate for the cluster may replace that key. */
+  /** Returns the KV key with which a dead watcher owned the cluster. The watcher that ranks first for the cluster may replace that key. */
   abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
@@ -162,7 +162,7 @@ export class Fleet {
 
   #checkExpiry(nowMs: number): void {
     this.#view.checkExpiry(nowMs, this.#silentMs);
-    // If this process was busy, heartbeats may be waiting unread, so no other watcher is declared dead in this round.
+    // If this process was busy, it may not have read the newest heartbeats yet. Do not declare another watcher dead in this round.
     const wasBusy = nowMs - this.#checkedMs > ECHO_TIMEOUT_MS / 2;
     this.#checkedMs = nowMs;
     if (wasBusy || !this.isFollowed || this.#awaitedEcho === undefined) return;

@@ -37,8 +37,8 @@ export interface Spread {
   /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
   /**
-   * Returns whether the owner should release the cluster because it is missing a file that the cluster needs, and another watcher has that
-   * file.
+   * Returns whether the owner should hand the cluster over. It should if the cluster needs a file that the owner is missing and another
+   * watcher has.
    */
   mustGiveUp?: () => boolean;
   /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */
@@ -56,9 +56,9 @@ const WOKEN = 'woken';
 
 /**
  * Competes for ownership of a cluster until the signal is aborted, and runs `whileOwned` whenever this watcher is the owner. Ownership is
- * used only for load balancing. Two simultaneous owners are safe, because each published message specifies the stream's expected last
- * sequence, so NATS accepts the message of only one owner. An owner that cannot renew its key therefore keeps capturing until it sees
- * another owner.
+ * used only for load balancing, and two simultaneous owners are safe. Each published message states the sequence number at which it expects
+ * the stream to end, so NATS accepts the message of only one owner. An owner that cannot renew its key therefore keeps capturing until it
+ * sees another owner.
  */
 export async function contendForOwnership(options: OwnershipOptions): Promise<void> {
   const { key, clock, contendMs, signal, spread, random = Math.random } = options;

@@ -8,14 +8,14 @@ const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACK_OFF = 0.7;
 /**
- * The lowest value of the concurrency limit. A limit below 1 is the fraction of time spent on requests, and is enforced with pauses between
- * single requests.
+ * The lowest value of the concurrency limit. A limit below 1 means the fraction of time that may be spent on requests. Requests are then
+ * sent one at a time, with pauses between them.
  */
 const SHARE_MIN = 0.01;
 const RECOVERY = 1.5;
 /**
- * The maximum pause between requests. Ten small requests a second do not burden etcd. Longer pauses would risk that a lease's TTL is not
- * fetched in time, and such a lease is restored with a default TTL.
+ * The maximum pause between requests. Ten small requests a second do not burden etcd. With longer pauses, a lease's TTL might not be
+ * fetched in time, and a restore would then give the lease a default TTL.
  */
 const PAUSE_MS_MAX = 100;
 

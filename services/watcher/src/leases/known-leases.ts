@@ -2,8 +2,8 @@ export interface KnownLease {
   /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
   /**
-   * The tracker counts how often it has listed all leases. This field is that count at the most recent request for this lease's TTL. After
-   * the next listing, the TTL is due for a recheck.
+   * The tracker periodically lists all leases, and numbers these listings. This field is the number that was current when this lease's TTL
+   * was last requested. After the next listing, the TTL is due for a recheck.
    */
   epoch: number;
   /**

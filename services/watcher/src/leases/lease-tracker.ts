@@ -15,7 +15,7 @@ const ASK_TRIES_MAX = 3;
 const RECORDS_MAX = 65_536;
 /** Maximum number of known leases that are queued for a recheck of their TTL. */
 const RECHECKS_MAX = 1_000;
-/** The rate limit for rechecks that do not wait for the next listing. Without it, every put in a busy cluster would cause a recheck. */
+/** Some TTLs are rechecked immediately, before the next listing of all leases. This limits their rate, or every put could cause one. */
 const EARLY_RECHECKS_PER_SECOND = 20;
 /**
  * After this many responses with the same TTL, a lease is rechecked at most once a second. This is for heavily used leases: Kubernetes, for
@@ -105,7 +105,7 @@ export class LeaseTracker {
     return this.#skippedCount;
   }
 
-  /** Returns the highest revision up to which `take` has returned the TTLs of all leases. The result is at most `last`. */
+  /** Returns the highest revision for which `take` has returned the TTL of every lease used so far. The result is at most `last`. */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
@@ -159,7 +159,7 @@ export class LeaseTracker {
 
   /**
    * Queues a recheck of a known lease's TTL, or returns false if the recheck has to wait. A request that is already in flight cannot serve
-   * as the recheck, because its response may describe the previous lease with this id.
+   * as the recheck. The id may have been granted again since, so the response may describe a lease that has ended.
    */
   #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
@@ -284,7 +284,8 @@ export class LeaseTracker {
       void this.#requestTtl(id).finally(() => {
         this.#inFlight.delete(id);
         this.#askNext();
-        // A caller may be waiting for the last response, so notify it even if the response changed nothing.
+        // A caller may be waiting until all requests are answered. Notify it after the final response, even if that response changed
+        // nothing.
         if (this.pendingCount === 0) this.#onRecord();
       });
     }

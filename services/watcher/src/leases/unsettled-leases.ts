@@ -1,18 +1,19 @@
 import type { Revision } from '@etcd-ops/core';
 
 /**
- * Tracks the revision up to which all leases are settled, which means that their TTLs have been fetched and published. The next watcher
- * reads this revision from the event stream, and fetches the TTLs of later leases again. No TTL is therefore lost when a watcher crashes.
+ * Tracks the revision up to which all leases are settled, which means that their TTLs have been fetched and published. After a crash, the
+ * next watcher reads this revision from the event stream. It then fetches the TTLs of the leases that later revisions use, so no TTL is
+ * lost.
  */
 export class UnsettledLeases {
   /** The revision at which each lease was first seen, in ascending order. */
   readonly #firstSeen = new Map<bigint, Revision>();
   /**
-   * The leases of earlier rows that still need a TTL request. Either a previous watcher did not publish their TTLs, or they did not fit
-   * into the queue.
+   * The leases that already captured puts use, and whose TTLs must still be requested. Either a previous watcher did not publish their
+   * TTLs, or the leases did not fit into the queue.
    */
   readonly #older = new Set<bigint>();
-  /** Caps the result of `upTo` while the leases of earlier rows are being searched for or fetched. */
+  /** An upper limit for the result of `upTo`. It applies while missed leases are being searched for, or their TTLs are being fetched. */
   #floor: Revision | undefined;
   #isSearching = false;
 

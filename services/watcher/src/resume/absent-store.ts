@@ -13,8 +13,8 @@ import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
 /**
- * How long to wait for a listing before the store is probed, and for the response to a probe. The store client's own retries would take
- * half a minute.
+ * The timeout for two steps. If a listing takes longer than this, a small test request (a probe) is sent to the store. The probe must be
+ * answered within the same time. The store client's own retries would take half a minute.
  */
 const PROBE_WAIT_MS = 4_000;
 

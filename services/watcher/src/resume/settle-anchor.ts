@@ -45,8 +45,8 @@ export async function settleAnchor(
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer, compactRevision } = await awaitFirstAnswer(watch, options);
-    // If later revisions exist, the watch will deliver them, so a delay only means that etcd is slow. In that case, check for a compaction
-    // only after the final wait.
+    // If etcd has revisions after the last captured one, the watch is certain to deliver something. A delay then only means that etcd is
+    // slow, so wait for the maximum time before checking for a compaction.
     const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
     if (isAwaited) continue;
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
@@ -59,8 +59,8 @@ export async function settleAnchor(
 }
 
 /**
- * Returns the digest of the revision at which a new history begins, or null if a compaction at that revision may have removed some of its
- * rows. Returns `compacted` if the revision no longer exists, in which case the caller must choose a later revision.
+ * Returns the digest of the revision at which a new history begins. Returns null if etcd was compacted at exactly that revision, which may
+ * have removed some of its changes. Returns `compacted` if the revision no longer exists. The caller must then choose a later revision.
  */
 export async function learnAnchor(
   watch: CaptureWatch,

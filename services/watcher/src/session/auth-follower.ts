@@ -40,7 +40,8 @@ const FULL_PAUSE_MS_MAX = 300_000;
 const authStateSchema = z.object({ authRevision: z.number(), authEnabled: z.boolean().optional() });
 
 /**
- * Returns whether etcd's auth state differs from the last full snapshot's. Deltas contain no users or roles, so a new snapshot is then due.
+ * Returns whether etcd's users, roles or authentication setting have changed since the newest full snapshot. Deltas contain no users or
+ * roles, so a new snapshot is then due.
  */
 export function authFullIsDue(current: AuthState, recorded: AuthState): boolean {
   // etcd-ops before 0.4 did not record `authEnabled`, so its snapshot may have been taken before `auth enable`.
@@ -53,8 +54,9 @@ export interface LogPosition {
 }
 
 /**
- * Returns whether the last auth state that etcd returned is still valid. It is valid if the raft log has no new entry except for the auth
- * query itself. That query may be a raft proposal, so repeating it without need would cause constant writes in an idle cluster.
+ * Returns whether the auth state that etcd returned most recently is still valid. It is valid if the raft log has gained no entry since,
+ * apart from the entry of the auth query itself. Because the query may add a raft entry, repeating it needlessly would cause constant
+ * writes in an idle cluster.
  */
 export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: LogPosition): boolean {
   const entryCount = now.raftIndex - answered.raftIndex;
@@ -142,8 +144,8 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
 }
 
 /**
- * Reads the auth state of the newest full snapshot, and ignores the record of a failed task. Returns undefined before the first snapshot,
- * which will contain the users anyway.
+ * Reads the auth state of the newest full snapshot. The result of a failed snapshot task is ignored. Returns undefined if there is no
+ * snapshot yet. The first snapshot will contain the current users anyway.
  */
 async function readRecorded(
   known: AuthState | undefined,

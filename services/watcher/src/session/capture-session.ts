@@ -38,7 +38,7 @@ export interface SessionOptions {
   context: ServiceContext;
   settings: WatcherSettings;
   telemetry: CaptureTelemetry;
-  /** Hints from previous sessions. */
+  /** Hints that this process kept from its earlier attempts to watch the cluster. */
   memory: CaptureMemory;
   budget: MemoryBudget;
   claim: ClusterClaim;
@@ -58,9 +58,9 @@ export interface SessionOptions {
 }
 
 /**
- * Runs one capture session for a cluster. The session finds the last captured revision, and checks that the cluster continues from it. If
- * the cluster does not, the session begins a new history. It then publishes events until the watch ends. Each session determines the last
- * captured revision again, and takes only hints from earlier sessions.
+ * Runs one capture session, which is one attempt to watch a cluster. The session finds the last captured revision, and checks that the
+ * cluster's history continues from it. If not, the session begins a new history. It then publishes events until the watch ends. Each
+ * session determines the last captured revision again, and takes only hints from earlier sessions.
  * @throws EtcdOpsError for failures of etcd, NATS or the store; CANCELLED if the signal was aborted before rows were captured.
  */
 export async function runCaptureSession(options: SessionOptions): Promise<PublishEnd> {
@@ -119,7 +119,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
 /** Returns a gap if the reason why the watch ended shows that the next revisions will never arrive. */
 function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
   if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
-  // A compaction past the last captured revision is detected here only if that revision had no recorded digest.
+  // This detects a compaction past the last captured revision. If that revision had a recorded digest, an earlier check has detected it.
   if (end.kind !== 'watch' || end.end.kind !== 'canceled') return undefined;
   const { compactRevision = 0 } = end.end;
   return compactRevision > revision ? { compacted: compactRevision } : undefined;
@@ -143,8 +143,8 @@ async function planResume(
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
   const next = await resumeCapture(resume, tools);
   if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, side);
-  // Skip the check for a missing full snapshot after a new history or a catch-up by snapshot, because both request a full snapshot
-  // themselves.
+  // There is no need to check for a missing full snapshot if a new history begins, or if capture has caught up from a snapshot. Both cases
+  // request a full snapshot themselves.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
   const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
     if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
@@ -158,9 +158,9 @@ async function planResume(
 
 /**
  * Keeps capturing into NATS while the store is unreachable, because etcd might otherwise compact the revisions before they are captured.
- * The watch is cancelled when the store is reachable again, so that the next session checks the repository.
- * @throws the store's error if a new history must begin, because the new timeline number and the first full snapshot require the
- * repository.
+ * When the store is reachable again, the watch is cancelled, so that the watcher reconnects and checks the repository.
+ * @throws the store's error if a new history must begin. That needs the repository, both to number the new history (timeline) and to store
+ * its first full snapshot.
  */
 function withoutStore(
   next: OpenWatch | NewHistory,
@@ -224,7 +224,7 @@ async function capture(
     telemetry,
     clock,
     memory,
-    // A catch-up in segments is expected to start far behind, so it has a higher limit.
+    // A catch-up that uses several parallel watches (segments) is expected to start far behind, so it is allowed a larger lag.
     revisionsBehindMax: 2 * (open.inSegments === true ? settings.segmentsRevisionsMax : settings.plainRevisionsMax),
   });
   const periodMs = settings.durabilityCheckMs;

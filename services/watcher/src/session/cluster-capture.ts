@@ -66,9 +66,9 @@ const DETAIL_LENGTH_MAX = 4_096;
 const GOOD_SESSION_MS = 10_000;
 
 /**
- * Streams one cluster's changes into NATS until it is stopped. Each session watches one member. When a session ends, a new session starts
- * after a backoff, and the watcher retries nowhere else. Alongside the sessions, this class polls the health of the members, etcd's users
- * and roles, and etcd's current revision (the head).
+ * Streams one cluster's changes into NATS until it is stopped. It works in sessions, each of which watches one member. When a session ends,
+ * a new session starts after a backoff. This is the watcher's only retry loop. Alongside the sessions, this class polls the health of the
+ * members, etcd's users and roles, and etcd's current revision (the head).
  */
 export class ClusterCapture {
   readonly #options: ClusterCaptureOptions;
@@ -92,7 +92,7 @@ export class ClusterCapture {
   #etcd: EtcdFacts | undefined;
   /** The endpoints to watch while some members have diverged from the majority. */
   #preferredEndpoints: readonly string[] | undefined;
-  /** The endpoints whose history does not continue the captured history. The set covers the time since capture last ran. */
+  /** The endpoints whose history was found to differ from the captured history. The set is cleared when capture runs again. */
   readonly #rejectedEndpoints = new Set<string>();
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
@@ -206,8 +206,8 @@ export class ClusterCapture {
   }
 
   /**
-   * Records etcd's revision one last time. This is needed while capture is paused, because no watch then reports what etcd has written
-   * since the last session.
+   * Records etcd's revision once more before stopping. This is needed if capture is paused, because no watch has then reported etcd's most
+   * recent writes.
    */
   async #noteLastHead(): Promise<void> {
     const { spec, context, recorder } = this.#options;
@@ -217,8 +217,8 @@ export class ClusterCapture {
   }
 
   /**
-   * Moves the watch away from members whose data differs from the majority's. Full snapshots come from the majority, so changes from such a
-   * member would not match them.
+   * Moves the watch away from members whose data differs from the majority's. Full snapshots come from the majority, so changes captured
+   * from a diverged member would not match the snapshots.
    */
   #avoid(diverged: readonly string[]): void {
     const others = this.#endpoints().filter((endpoint) => !diverged.includes(endpoint));
@@ -300,7 +300,7 @@ export class ClusterCapture {
         .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
-      // The writer record must show that etcd responds, even while capture is waiting for free disk space.
+      // The daemon's record in the store must show that etcd responds, even while capture is waiting for free disk space.
       recorder.noteSeen(head.revision);
       await context.requireStreamRoom?.(spec.name, 0);
       using _head = this.#followHead(member);
@@ -332,7 +332,8 @@ export class ClusterCapture {
       this.#setWatching(false, 'the watch ended');
       if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
-      // If the session was aborted because the repository or the member was lost, that reason is more specific than the resulting errors.
+      // The watch may have been aborted because the repository or the member was lost. Report that cause, instead of the errors that
+      // followed.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
       context.peers?.noteFailure(spec.name, error);

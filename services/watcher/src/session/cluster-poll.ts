@@ -28,9 +28,9 @@ export interface ClusterPollOptions {
 }
 
 /**
- * Polls a cluster at two rates. A frequent *tick* requests the status of one member, which shows whether anything was written. A less
- * frequent *reading* queries all members. When a reading is due, it runs instead of the tick. A reading also runs immediately if the
- * leader, the alarms or the responding member have changed.
+ * Polls a cluster at two rates. A frequent poll (a *tick*) requests the status of one member, which shows whether anything was written. A
+ * less frequent poll (a *reading*) queries all members, and replaces the tick that is due at that time. All members are also queried
+ * immediately if the leader, the alarms or the responding member have changed.
  */
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;

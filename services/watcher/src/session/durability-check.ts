@@ -119,7 +119,8 @@ interface Poll {
 }
 
 /**
- * Returns true if a delta task has succeeded since the last check and there were events to upload, but the uploaded position is unchanged.
+ * Returns true if uploads are stuck. That means that there were events to upload, and a delta task has succeeded since the previous check,
+ * but the uploaded position has not moved.
  */
 function isStuck(before: Poll, { durable, cut }: Poll): boolean {
   const isCut = cut !== undefined && cut !== before.cut;

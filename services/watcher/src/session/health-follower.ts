@@ -9,8 +9,8 @@ import type { Reading } from './cluster-poll.ts';
 import type { MemberTracker } from './member-tracker.ts';
 
 /**
- * The time that each cluster adds to the interval between health checks. A few clusters are checked every few seconds, and checking a
- * thousand clusters still causes little load.
+ * The interval between health checks grows by this much for each cluster. In a small fleet, each cluster is checked every few seconds. In a
+ * fleet of a thousand clusters, the checks still cause little load.
  */
 const PAUSE_MS_PER_CLUSTER = 1_000;
 const PAUSE_MS_MIN = 5_000;
