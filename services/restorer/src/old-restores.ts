@@ -43,8 +43,8 @@ export async function listOldRestores(
 }
 
 /**
- * Periodically deletes the restores whose receipts contain an expiry time that has passed. If `restoreExpiryHours` is 0, nothing is
- * deleted.
+ * Periodically deletes restored files that have expired. Each restore writes a receipt file, which holds the expiry time. If
+ * `restoreExpiryHours` is 0, nothing is deleted.
  */
 export function expireRestores({ logger, clock }: ServiceContext, settings: RestorerSettings): Disposable {
   const stop = new AbortController();

@@ -18,8 +18,8 @@ export interface Target {
 }
 
 /**
- * The real paths that restores in this process are writing to. Real paths are used because two paths such as `/proc/self/fd/17` would not
- * reveal that two restores write to the same directory.
+ * The real paths that restores in this process are writing to. Paths such as `/proc/self/fd/17` are not used here, because two different
+ * descriptors may refer to the same directory.
  */
 const inUse = new Set<string>();
 

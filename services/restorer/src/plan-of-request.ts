@@ -14,7 +14,7 @@ import { assertBelowRoots } from './restore-roots.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertServed } from './start-deadline.ts';
 
-/** The restorer that has received a request. */
+/** The instance of the restorer service that has received a request. */
 export interface RequestHost {
   context: ServiceContext;
   settings: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
@@ -22,9 +22,9 @@ export interface RequestHost {
 }
 
 /**
- * Builds the restore task for a request, and runs the checks that do not need the backups. The request's `pool` selects the restorers that
- * may run the task, and `any` is the default pool. The roots are the directories below which a restorer may write. `recorded` is the member
- * list from the backups, once they have been read.
+ * Builds the restore task for a request, and runs the checks that do not need the backups. The request's `pool` names the group of workers
+ * that may run the task, and `any` is the default pool. The roots are the directories below which a worker may write. `recorded` is the
+ * member list from the backups, if they have already been read.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE if no restorer serves the pool.
  */
 export async function checkedTask(
@@ -35,8 +35,8 @@ export async function checkedTask(
 ): Promise<RestoreTask> {
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
-  // Use a placeholder root for another pool if this restorer has no roots. The restorer of that pool checks the paths against its own
-  // roots, and moves a default directory below one of them.
+  // If this instance has no restore directories (roots), and the task is for another pool of workers, use a placeholder root. The worker
+  // that runs the task checks the paths against its own roots, and moves a default directory below one of them.
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
   const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {

@@ -37,14 +37,15 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
 ];
 
 /**
- * Errors that result from this host's disks and keys. They do not refuse the request, because another host in the pool may run the task.
+ * Errors that result from this host's disks and keys. The request is not refused for these errors, because another host may run the task.
  */
 const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
 /**
- * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly encounter is
- * put into the task as its `refusal`. If planning cannot finish, as during an outage of the store, the reply gets only a warning. `mayFail`
- * is set if this host could not run the task, in which case the reply should wait briefly for the worker's result.
+ * Plans a restore before it is queued, so that the first reply can report mistakes. If planning finds an error that the worker would
+ * certainly hit too, the error is stored in the task's `refusal` field. If planning cannot finish, as during an outage of the store, the
+ * reply gets only a warning. `mayFail` is set if this host would be unable to run the task. The reply should then wait briefly for the
+ * worker's result.
  * @param id The id of the recorded job. It is absent when a suggested correction is being tested.
  * @throws EtcdOpsError The errors of `checkedTask`, and the store's error if the members cannot be read from the backups.
  */
@@ -58,13 +59,13 @@ export async function preflightRestore(
   let task = await checkedTask(request, host, undefined, id);
   let hasMembers = !needsRecordedMembers(request);
   let warnings: string[] = [];
-  // Only a restorer of the task's pool can check the target directories.
+  // Only an instance that belongs to the task's pool of workers can check the target directories.
   const isHere = task.pool === settings.restorePool;
   const ended = new AbortController();
   const signal = AbortSignal.any([stop, ended.signal]);
 
   const isForPeers = (error: unknown): boolean => context.peers?.isAlone === false && isLocalFailure(error);
-  // Most plans need no decryption key, and the restorer that runs the task may have a key that this restorer does not have.
+  // Planning usually needs no decryption key. The instance that runs the task may also have a key that this instance is missing.
   const identitiesAtHand: RequestHost['identitiesAtHand'] = (cluster) =>
     host.identitiesAtHand(cluster).catch((error: unknown) => {
       if (!isForPeers(error)) throw error;
@@ -77,8 +78,8 @@ export async function preflightRestore(
   };
   const plan = async (): Promise<void> => {
     if (hasMembers) await checkTargets();
-    // A requested revision or deletion may so far exist only in NATS, so planning must wait for its upload. For the latest state or a time,
-    // planning waits only briefly, because the worker waits for the upload later.
+    // If the request names a revision or a deletion, that change may still be only in NATS, so planning must wait for its upload. If the
+    // request names a time or the latest state, planning waits only briefly, because the worker waits for the upload later.
     const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
     await using planned = await planRequestedMoment(request, { ...host, identitiesAtHand }, { signal, flushMs });
     if (!hasMembers) {

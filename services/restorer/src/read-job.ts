@@ -25,7 +25,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { checkExpiry } from './start-deadline.ts';
 
-/** Returns the error for a restore whose restorer did not finish planning it. */
+/** Returns the error for a restore that was never queued, because the service did not finish planning it. */
 export function notQueued(): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: {
@@ -120,8 +120,8 @@ function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
 }
 
 /**
- * Returns whether a request with a client-chosen id is already queued or finished. A request that was refused without a task may be
- * repeated.
+ * Returns whether a request with a client-chosen id is already queued or finished. A request that was refused before its task was queued
+ * does not count, so the client may send it again.
  */
 export async function isAccepted(
   { id }: { id?: string },

@@ -155,8 +155,9 @@ export function schedulesOf({
 }
 
 /**
- * Returns the failures that still apply, newest first. If a kind of task has been disabled, no later success can clear its failure, so that
- * failure expires at a restart or after an hour. A failure also expires in this way if it happened while the cluster was being removed.
+ * Returns the failures that still apply, newest first. A failure is normally cleared when a task of the same kind succeeds. That cannot
+ * happen if the kind has been disabled, so the failure then expires at a restart or after an hour. The same expiry applies to a failure
+ * that happened while the cluster was being removed.
  */
 export function standing(
   spec: ClusterSpec,

@@ -24,10 +24,10 @@ const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
 
 /**
  * Records the job of a restore request, from the request's arrival until its task is queued. Without this record, `etcdops.job` would
- * report an older restore while the request is being planned, and after it was refused.
+ * report a previous restore while the request is being planned, and after it was refused.
  *
- * Two restorers may plan a request with the same id at once. The record is therefore written by compare-and-set, and is overwritten
- * unconditionally only once a task is queued.
+ * Two instances of this service may plan a request with the same id at once. The record is therefore written by compare-and-set. It is
+ * overwritten unconditionally only after a task has been queued.
  */
 export class RestoreRecord {
   readonly #context: ServiceContext;

@@ -12,7 +12,7 @@ import { durationMs } from '@etcd-ops/core';
 import { usage } from './request-errors.ts';
 import { membersOfRequest, type MemberDefaults } from './request-members.ts';
 
-/** How long a queued restore waits for a restorer of its pool to start it. */
+/** How long a queued restore waits for a worker to start it. */
 const START_WITHIN_MS = 15 * 60_000;
 
 const { dataDirs: _, initialCluster: __, token: ___, ...taskOptionsShape } = restoreOptionsShape;

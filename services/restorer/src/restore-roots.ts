@@ -51,8 +51,8 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
 }
 
 /**
- * Moves a task's default target directory below one of this worker's restore roots. The restorer that accepted the request could not do
- * that, because it knew only its own roots.
+ * Moves a task's default target directory below one of the directories in which this worker may restore (its roots). The instance that
+ * accepted the request could not do that, because it does not know this worker's roots.
  */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;

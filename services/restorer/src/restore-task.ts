@@ -28,7 +28,8 @@ import {
 } from './restore-plan.ts';
 
 /**
- * The schema of the start files in a receipt. Other users may be able to edit a receipt, so its file names must not allow path traversal.
+ * The schema of the members' configuration files (start files), as saved in a restore's receipt file. Other users may be able to edit the
+ * receipt, so the file names in it must not allow path traversal.
  */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
@@ -42,9 +43,9 @@ export interface RestoreTaskOptions {
 }
 
 /**
- * Restores into the directories that the task names. They must be below `roots`. That is checked again here, because the task may not come
- * from a checked request, and a symlink may have changed since the first check. A receipt file with the task's id and result is written
- * with the data, so that a redelivered task can report that result.
+ * Restores into the directories that the task names, which must be below `roots`. The paths are checked again here, because the task may
+ * have bypassed the request checks, and a symlink may have changed since then. A receipt file with the task's id and result is written with
+ * the data. If NATS delivers the task again, the worker reports the result from that file.
  */
 export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome> {
   const { roots, openSource } = options;

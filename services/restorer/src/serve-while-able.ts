@@ -4,8 +4,8 @@ import type { Clock } from '@etcd-ops/service-kit';
 const STEP_MS = 1_000;
 
 /**
- * Serves requests, but unsubscribes while this restorer is missing a file that another restorer has. NATS delivers each request to a random
- * subscriber, and a restorer cannot pass a request on to another restorer as it can with a task.
+ * Serves requests, but unsubscribes while this instance is missing a file that another instance has. NATS delivers each request to a random
+ * subscriber. Unlike a task, a request cannot be passed on to another instance.
  */
 export async function serveWhileAble(
   { peers, clock }: { peers?: { standsBack: boolean } | undefined; clock: Clock },

@@ -64,8 +64,8 @@ const CHECK_MS_MAX = 30 * 60_000;
 /**
  * Returns the boot test, which starts a real etcd on a test restore and runs the user's check command against it. Returns undefined if no
  * etcd is installed. The command's output is discarded, because it may contain values from the backups.
- * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. Skipping the check would
- * make it appear to pass.
+ * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. If the check were
+ * silently skipped, it would appear to have passed.
  */
 function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
   const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
@@ -124,8 +124,8 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
         description: 'Restores, snapshots and status of the managed clusters',
         endpoints: createApi(context, settings, { memory, identitiesAtHand, readFleet }),
       });
-      // Serve the subjects that later versions added as separate NATS services. Older NATS permissions deny those subjects, and one denied
-      // subject stops the whole NATS service to which it belongs.
+      // Subjects that were added in later etcd-ops versions are served as separate NATS services. NATS permissions from an earlier version
+      // deny those subjects, and one denied subject stops the whole NATS service to which it belongs.
       await using _cancel = await serve(host, {
         name: 'etcdops-cancel',
         description: 'Cancels jobs',
@@ -173,7 +173,7 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
       version: etcdOpsVersion(),
       onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
     });
-  // Keep serving the endpoints that write to etcd, because this may be the only restorer with the credentials for that.
+  // Keep serving the endpoints that write to etcd, because this may be the only instance that has the etcd credentials.
   const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
   return writes ? start() : serveWhileAble(host.context, start);
 }

@@ -20,7 +20,7 @@ export function assertStillExpected(
   throw new EtcdOpsError('REQUEST_EXPIRED', { message: expiredMessage(pool, startBefore) });
 }
 
-/** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline and no restorer serves its pool. */
+/** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline, and no worker takes tasks from its queue (pool). */
 export async function checkExpiry(
   bus: Bus,
   { pool, startBefore }: { pool: string; startBefore?: string },

@@ -14,8 +14,8 @@ import { isPending, readJob } from './read-job.ts';
 import type { RestorerSettings } from './settings.ts';
 
 /**
- * The interval between checks of the restore queue. The task of a killed worker stays queued for 30 s by default, so at least one check
- * sees every such task.
+ * The interval between checks of the restore queue. When a worker is killed, its task stays queued for 30 s by default, so at least one
+ * check sees that task.
  */
 const IDLE_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 2_000;

@@ -92,16 +92,16 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   });
   metrics?.noteReport(report, clock.now());
   const found = report.findings.flatMap(({ kind, what }) => (kind === 'damaged' ? what : []));
-  // A task may read only the newest chain, so the restorable range also depends on damage that earlier tasks found.
+  // This task may have read only the newest backups, so the restorable range must also allow for damage that earlier tasks found.
   const known = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
   const damage = found.length === 0 ? undefined : assessDamage(inventory, [...new Set([...found, ...known])]);
   return { summary: { ...summaryOf(report), ...(damage && { damage }) } };
 }
 
 /**
- * Decides whether to upload the record of a test restore. An attempt without the decryption key (`isUnreadable`) is recorded only rarely,
- * and never for a full snapshot that already has a real result. Readers use the newest record, so recording the attempt would hide the
- * result that a host with the key has uploaded.
+ * Decides whether to upload the record of a test restore. An attempt without the decryption key (`isUnreadable`) is recorded only rarely.
+ * It is never recorded if a host with the key has already tested the same full snapshot. Only the newest record counts, so the attempt
+ * would hide that host's result.
  */
 async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;

@@ -41,9 +41,9 @@ export class CatchUpLoop {
 }
 
 /**
- * Catches up on one recurring job. After each disruption, it compares the job's last task with the schedule, and requests the missing task.
- * A disruption is any event by which a task may have been lost, such as a lost connection to NATS or a failed task. A tick is a scheduled
- * time.
+ * Catches up on one recurring job. A disruption is any event that may have caused a task to be lost, such as a lost connection to NATS or a
+ * failed task. After each disruption, this class compares the job's most recent task with the schedule, and requests the missing task. The
+ * code calls a scheduled time a tick.
  */
 class CatchUp {
   readonly #job: RecurringJob;
@@ -126,8 +126,8 @@ class CatchUp {
 }
 
 /**
- * Returns the scheduled time (tick) for a repeated task. All schedulers compute the same value. It is later than the tick of the last
- * finished task, because workers skip older ticks.
+ * Returns the scheduled time (tick) to give a task that is repeated. All schedulers compute the same value. Workers skip a task that is
+ * scheduled before the most recently finished task, so the result is later than that task's scheduled time.
  */
 function tickAfter({ finishedAt, tick }: LastDone): number {
   return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);

@@ -3,13 +3,13 @@ import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 import { numberOf, recordOf } from './result-facts.ts';
 
 /**
- * The prefix of the task id of an interim full snapshot, which is a snapshot that is made only to shorten a long chain. A task's result
- * does not include the request, so only this prefix shows that the snapshot is interim.
+ * The prefix of the task id of an interim full snapshot. An interim snapshot is made only so that restores need to apply fewer deltas. A
+ * task's result does not include the request, so only this prefix shows that the snapshot is interim.
  */
 export const INTERIM_TASK_NAME = 'interim';
 /**
- * How many recent deltas are remembered. Deltas that are uploaded while a restorer merges an interim full snapshot must be counted in the
- * chain of that new snapshot.
+ * How many recent deltas are remembered. Deltas keep arriving while existing backups are being merged into a new full snapshot. Once that
+ * snapshot exists, they must be counted as deltas that follow it.
  */
 const RECENT_MAX = 32;
 
@@ -34,7 +34,7 @@ export interface Growth {
   plain: ChainGrowth;
   /** The sizes in the store, counted from the newest full snapshot that is not an interim snapshot. */
   stored: ChainGrowth;
-  /** Whether a restorer was asked to merge this chain into an interim full snapshot, and did not make one. */
+  /** True if the restorer service was asked to merge these backups into a new (interim) full snapshot, but did not create one. */
   isMergeRefused: boolean;
   recent: StoredDeltas[];
 }
@@ -44,11 +44,11 @@ export type DueBase =
   | { kind: 'merge'; cause: 'request'; isInterim: true };
 
 /**
- * Returns the task that gives a long chain a new full snapshot, if one is due.
- * - Once the uncompressed deltas are larger than the full snapshot, a restore takes twice as long, and an interim full snapshot is due. A
- *   restorer merges that snapshot from the backups. It is taken from etcd instead if merging is impossible, or if the deltas have doubled
- *   again without a merge.
- * - Once the deltas are also larger than the full snapshot in their stored size, a regular full snapshot is due. A regular snapshot lets
+ * Returns the task that creates a new full snapshot, if too many deltas have accumulated since the previous snapshot.
+ * - Once the uncompressed deltas are larger than the full snapshot, a restore takes twice as long, and an *interim* full snapshot is due.
+ *   The restorer service builds it by merging the existing backups. It is taken from etcd instead if merging is impossible, or if the
+ *   deltas have doubled again without a merge.
+ * - Once the deltas also take more space in the store than the full snapshot, a regular full snapshot is due. A regular snapshot lets
  *   retention remove older backups.
  */
 export function dueBase(
@@ -112,8 +112,8 @@ export class ChainGrowths {
       isMergeRefused: false,
       recent: [],
     };
-    // Carry over later deltas only for a merged snapshot. A full snapshot from etcd may begin a new timeline, and deltas with higher
-    // revisions would then belong to the old timeline.
+    // Carry over the deltas with higher revisions only if the snapshot was merged from backups. A snapshot from etcd may begin a new
+    // history (timeline), as after a restore. Those deltas would then belong to the old history.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);

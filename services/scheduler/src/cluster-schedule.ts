@@ -9,10 +9,7 @@ import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.
 import { CatchUpLoop } from './catch-up.ts';
 import { ticks } from './ticks.ts';
 
-/**
- * The time that each cluster of the fleet adds to the interval at which event streams are polled. The interval never exceeds the delta
- * period.
- */
+/** The interval at which event streams are polled grows by this much for each cluster in the fleet. It never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
 
 /** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
@@ -113,8 +110,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
-      // If the stream has grown since the last request, there are certainly new events. Only otherwise must the uploader's position be
-      // read.
+      // If the stream has grown since the previous request, there are certainly new events. The uploader's position has to be read only if
+      // the stream has not grown.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
       if (failing) logger.info('The state of the event stream is readable again');
@@ -130,7 +127,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      // After the clock was set back, the scheduled time is not used as the task id. The queue would drop a repeated id as a duplicate.
+      // If the clock was set back, do not derive the task id from the scheduled time. The id could repeat, and be dropped as a duplicate.
       await dispatcher.dispatch(
         { ...order, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
         signal,

@@ -43,7 +43,7 @@ class SchedulerService implements Service {
   readonly name = NAME;
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
-  /** For each cluster, the number of tasks that failed all attempts plus the number of changes of recipients. */
+  /** For each cluster, a counter of tasks that failed all attempts, and of changes to the encryption recipients (public keys). */
   readonly #disruptions = new Map<string, number>();
   readonly #recipients = new RecipientChanges();
   readonly #monitoring: Monitoring;
@@ -167,7 +167,7 @@ class SchedulerService implements Service {
       const mayMerge = spec.merging.enabled && spec.snapshots.deltaPeriodMs > 0;
       const due = dueBase(growth, { ...limits, mayMerge });
       if (due === undefined) return;
-      // The task id includes the chain's full snapshot, so each long chain gets only one task, however many schedulers notice it.
+      // The task id names the full snapshot that the deltas follow. Only one task is therefore queued, however many schedulers request it.
       const order = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
       void dispatcher.dispatch(order, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
@@ -191,8 +191,8 @@ class SchedulerService implements Service {
       losses.clear();
       isCaughtUp = false;
     };
-    // Request no task for results that are replayed from the history, because past long chains have already been followed by a full
-    // snapshot.
+    // Request no task for past results that are replayed from the history. If deltas had piled up then, a full snapshot has already
+    // followed.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);

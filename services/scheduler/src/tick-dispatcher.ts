@@ -21,7 +21,7 @@ export interface TaskOrder<K extends DispatchedKind> {
   destination?: string | undefined;
   /** For a delta task, the sequence in the event stream up to which it stores events. */
   cutSequence?: number;
-  /** Marks a full snapshot or a merge that was requested to shorten a long chain. */
+  /** Marks a full snapshot or a merge that was requested because too many deltas have accumulated. */
   isInterim?: boolean;
   /** True if this task repeats one that failed all its attempts. */
   isRepeated?: boolean;
@@ -30,8 +30,8 @@ export interface TaskOrder<K extends DispatchedKind> {
 }
 
 /**
- * The scope of a scheduled test restore. It restores the newest chain and the previous chain, and compares the previous chain with the
- * newest full snapshot.
+ * The scope of a scheduled test restore. It restores the two newest backup chains, each a full snapshot with its deltas. It also compares
+ * the earlier chain with the newest full snapshot.
  */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 

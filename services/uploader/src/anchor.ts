@@ -7,15 +7,15 @@ export interface HistoryAnchor {
   timeline: number;
   /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
-  /** The RevisionDigest of that revision's rows, or null if it is unknown. It is in sealed form if it was read from an encrypted object. */
+  /** The RevisionDigest of that revision's changes, or null if unknown. From an encrypted object, it comes in protected (sealed) form. */
   digest: string | null;
   clusterId: bigint | undefined;
 }
 
 /**
- * Returns the newest known point in a cluster's history. That is the watcher's last event in NATS or the uploader's recorded position,
- * whichever is newer. The recorded position is newer if the stream has lost its last messages. The repository is also read if NATS has
- * neither, or if no watcher keeps them up to date. Returns undefined if nothing is recorded for the cluster.
+ * Returns the newest known point in a cluster's history. That is the watcher's last event in NATS or the last revision that the uploader
+ * recorded, whichever is newer. The uploader's revision is newer if the stream has lost its last messages. The repository is also read if
+ * NATS has neither value, or if no watcher keeps the values up to date. Returns undefined if nothing is recorded for the cluster.
  */
 export async function findAnchor(
   bus: Bus,

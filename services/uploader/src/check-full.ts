@@ -75,8 +75,9 @@ export async function checkFull({
 }
 
 /**
- * Compares the snapshot with the rows that were captured during its download, up to the snapshot's revision. `checkFull` alone is not
- * enough, because it compares an earlier revision. A cluster that was restored during the download may still contain that earlier revision.
+ * Compares the snapshot with the changes that were captured during its download, up to the snapshot's revision. `checkFull` alone is not
+ * enough, because it compares a revision from before the download. If the cluster was restored during the download, that revision may still
+ * match.
  * @throws EtcdOpsError CLUSTER_FORKED
  */
 export function checkFullAgain(

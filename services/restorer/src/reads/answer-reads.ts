@@ -101,7 +101,7 @@ export async function* answerUsage(request: UsageRequest, context: ReadContext):
   }
 }
 
-/** Builds the context for a read, with the requested repository and this restorer's cache of opened points in time. */
+/** Builds the context for a read. It holds the requested repository, and the cache of past states that were rebuilt from the backups. */
 async function actionContext(
   request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
   context: ReadContext,

@@ -23,7 +23,7 @@ import { requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
 import { resolveWriterAccess } from './writer-access.ts';
 
-/** What a restorer needs to write to running clusters. */
+/** What this service needs to write to running clusters. */
 export interface WritingContext {
   /** The directory with the credentials for each cluster. It is undefined if only tasks of the Kubernetes operator may write. */
   credentials: string | undefined;
@@ -129,7 +129,7 @@ const PAGED_LISTS = new Set([
   'remaining',
 ]);
 
-/** Returns a plan as the parts of a reply. `missing` describes the captured changes that are not in the backups yet. */
+/** Splits the preview of an undelete or rollback into reply parts. `missing` describes captured changes that are not in the backups yet. */
 export function answerParts(
   cluster: string,
   { moment, confirmation, result }: Omit<UndoPlan<unknown, UndeleteResult | RollbackResult>, 'request'>,

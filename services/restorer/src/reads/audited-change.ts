@@ -4,9 +4,9 @@ import { failureOf, recordChange, type Bus } from '@etcd-ops/bus';
 interface Outcome {
   written?: number;
   verified?: number;
-  /** The keys that were skipped, because another client changed them after the plan was made. */
+  /** The keys that were skipped, because another client changed them after the writes had been planned. */
   changedMeanwhile?: string[];
-  /** The state before the first write, and the pin that keeps it restorable. */
+  /** The cluster's revision before this request wrote anything, and the pin that protects that revision's backups from deletion. */
   undo?: { revision: number; timeline: number; pin: string };
 }
 

@@ -3,8 +3,9 @@ import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/par
 import { usage } from '../request-errors.ts';
 
 /**
- * Parses a point in the backups as a user types it for `etcd-ops diff`: `latest`, a time, a revision, or `184467@2` for a revision of
- * timeline 2. A time without a zone is in this host's zone. `live`, the running etcd, is refused here.
+ * Parses a point in the backups, as a user types it for `etcd-ops diff`. It can be `latest`, a time, or a revision. `184467@2` means
+ * revision 184467 in the cluster's second history (timeline 2). A time without a zone is in this host's zone. This function refuses `live`,
+ * which means the running etcd.
  * @throws EtcdOpsError USAGE
  */
 export function parseBackupMoment(typed: string): BackupWord {

@@ -10,8 +10,8 @@ export interface UsedMoment extends Disposable {
 }
 
 /**
- * A request to open a point in time. `name` identifies the point in time. The other fields determine when the request gets a concurrency
- * slot.
+ * A request to rebuild etcd's state at a point in time for reading. `name` identifies the point in time. Only a few are rebuilt at once,
+ * and the other fields determine when it is this request's turn.
  */
 export interface WantedMoment {
   name: string;
@@ -21,7 +21,8 @@ export interface WantedMoment {
 }
 
 /**
- * The default concurrency limits. They let small databases be opened alongside large ones, and stop one slow store from using all slots.
+ * The default concurrency limits. They allow small databases to be opened while large databases are being opened. They also prevent one
+ * slow store from blocking all other requests.
  */
 const DEFAULT_SLOTS: SlotOptions = {
   concurrencyMax: 8,

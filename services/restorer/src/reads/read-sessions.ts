@@ -36,13 +36,13 @@ const PAGE_BYTES_MAX = 512 * 1024;
 const PAGE_OVERHEAD_BYTES = 8 * 1024;
 
 /**
- * Serves answers that are too large or too slow for one NATS reply. Each answer is kept as a session, and each page names in `next` the
- * subject on which the client requests the following one.
+ * Serves answers that are too large or too slow for one NATS reply. An answer is sent in pages, and its state between pages is called a
+ * session. Each page has a field `next`, which is the subject on which the client requests the following page.
  */
 export class ReadSessions implements AsyncDisposable {
   /**
-   * A random id of this restorer. It is part of the NATS subjects for further pages, so that requests for those pages come to this
-   * restorer.
+   * A random id of this service instance. It is part of the NATS subjects for further pages, so that requests for those pages come to the
+   * same instance.
    */
   readonly reader = randomUUID().slice(0, 8);
   readonly #options: ReadSessionsOptions;
@@ -80,8 +80,8 @@ export class ReadSessions implements AsyncDisposable {
     const sizeMax = Math.min(PAGE_BYTES_MAX, ops.maxPayloadBytes - PAGE_OVERHEAD_BYTES);
     const read = new PagedRead(pagesOf(partsOf(context), sizeMax));
     const id = randomUUID();
-    // Do not keep finished sessions of the console. It sends many small requests, and simply repeats a request if the reply is lost. Its
-    // sessions would evict those of other clients.
+    // Discard a console request's state once its last page is sent. The console sends many small requests, and simply repeats a request if
+    // the reply is lost. Keeping them all would evict the requests of other clients.
     const begun = { name, read, isKept: name !== 'view' };
     this.#reads.set(id, begun);
     const first = await this.page(id, 0);

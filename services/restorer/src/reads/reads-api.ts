@@ -120,8 +120,8 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
 }
 
 /**
- * Builds the whole reply before yielding its first part, so that the plan can be released at once. A client may take a minute per page, and
- * the plan's values must not stay in memory that long.
+ * Builds the whole reply before yielding its first part, so that the planned writes can be freed immediately. They contain the values of
+ * keys, which must not stay in memory while a client takes up to a minute per page.
  */
 async function* allAtOnce(
   answer: () => Promise<ReadPart[]>,

@@ -4,7 +4,7 @@ import { ChannelQueue, type DeliveryFailure, type QueueOptions } from './channel
 import { createChannels } from './deliver.ts';
 import { readWebhook } from './webhook.ts';
 
-/** Maps the name of each channel that people read to its kind. Channels that are not listed deliver to programs. */
+/** The channels that are read by people, each with its kind. Channels that are not listed deliver to programs. */
 export type ChannelKinds = Readonly<Record<string, 'chat' | 'pager'>>;
 
 /** Gives each channel its own queue, so that a slow or failing receiver does not delay the other channels. */
@@ -37,7 +37,7 @@ export class Sender {
   }
 
   /**
-   * Sets the metric that counts notifications. It must be replaced because a daemon creates new metrics whenever it restarts its services.
+   * Sets the metric that counts notifications. A daemon creates new metrics whenever it restarts its services, and then calls this again.
    */
   countIn(counter: SchedulerMetrics['notifications']): void {
     this.#counter = counter;
@@ -62,8 +62,8 @@ export class Sender {
   /** Makes one delivery attempt with the events that `compose` builds just before the call. Returns whether the receiver accepted any. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // Count the alerts in the metric only for the last working channel, because every channel gets the same alerts. If a command is
-    // configured, the command is the last channel, and it gets the alerts ungrouped.
+    // Every channel gets the same alerts, so count them in the metric for only one channel: the last in the list that works. If a command
+    // is configured, it is last in the list, and it gets the alerts ungrouped.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

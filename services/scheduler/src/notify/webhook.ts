@@ -120,8 +120,8 @@ export class Webhook {
     if (!isWebPage(answer)) {
       return;
     }
-    // Only warn for these formats, because users write their own receivers for them. A working receiver may answer with a web page, and a
-    // retry would then send a duplicate.
+    // For these formats, log a warning and do not retry. Users write their own receivers for them, and a working receiver may answer with a
+    // web page. A retry would then send a duplicate.
     if (this.#logger !== undefined && (format === 'json' || format === 'slack')) {
       this.#logger.warn({ channel: 'webhook' }, 'A receiver answers with a web page');
       return;

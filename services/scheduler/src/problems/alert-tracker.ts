@@ -13,8 +13,8 @@ const CLEAR_MS = 15_000;
  */
 const REDUCED_MS = 300_000;
 /**
- * The smallest change in the difference between the wall clock and the monotonic clock that is treated as a clock step. Smaller changes
- * occur simply because the two clocks are read one after the other.
+ * The tracker detects a jump of the wall clock (a step) by comparing it with the monotonic clock. Their difference must change by at least
+ * this much. Smaller changes occur simply because the two clocks are read one after the other.
  */
 const CLOCK_STEP_MS_MIN = 1_000;
 const CLOCK_STEPS_KEPT = 8;
@@ -83,14 +83,14 @@ export class AlertTracker {
       one.isExpected === true ||
       this.#isLateByStep(one.problem) ||
       inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
-    // If an alert is inhibited because another alert reports its cause, its pending time begins only when that cause is resolved.
+    // An alert is suppressed while another alert reports its cause. Its wait before firing begins only when that cause is resolved.
     for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
     this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
   }
 
   /**
-   * Returns whether backups only look late because the clock was stepped. A new daemon uploads nothing while it waits to take over from the
-   * previous daemon, and a clock step makes that pause look long.
+   * Returns whether backups only look late because the wall clock has jumped. A new daemon uploads nothing while it waits to take over from
+   * the previous daemon, and a jump of the clock makes that pause look long.
    */
   #isLateByStep(problem: HealthProblem): boolean {
     if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
@@ -109,7 +109,7 @@ export class AlertTracker {
       .reduce((one, other) => (other.scope.impact > one.scope.impact ? other : one));
     const { problem, scope } = worst;
     const [before, alert] = [this.#seen.get(key), this.#firing.get(key)];
-    // The pending time restarts if the problem becomes more or less severe than its firing alert.
+    // Restart the wait before firing if the problem has become more or less severe than its alert reported.
     const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
     // The pending time also restarts if different members are affected, because a rolling restart takes down one member after the other.
     const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);

@@ -16,8 +16,8 @@ import { firingEvent, resolvedEvent, toLoggedAlert } from './problem-events.ts';
 import { isDueToFire, AlertTracker } from './alert-tracker.ts';
 
 /**
- * How long other senders do not send an alert after one sender has claimed it. The time covers the default interval between deliveries plus
- * the timeout of one delivery.
+ * A process claims an alert before sending it. Other processes then leave the alert alone for this long. The time covers the default
+ * interval between deliveries plus the timeout of one delivery.
  */
 const CLAIM_MS = 30_000;
 /**
@@ -26,8 +26,8 @@ const CLAIM_MS = 30_000;
  */
 const RELOAD_MS = { shared: 300_000, unshared: 20_000 };
 /**
- * How long a sent event is remembered while its problem has not yet appeared in an observation. The time is longer for the problems of a
- * repository, because repositories are read less often.
+ * A notification about a task can report a problem before the health checks find it. This is how long that notification is remembered. The
+ * time is longer for the problems of a repository, because repositories are read less often.
  */
 const EVENT_MEMORY_MS = { task: 60_000, repository: 600_000 };
 /** A resolved alert that no receiver accepts is dropped after a day. */
@@ -63,7 +63,7 @@ export class Announcer {
   readonly #calls = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
-  /** Set when the process is exiting. No alert may then be delayed for its group, because no later step will send it. */
+  /** Set when the process is exiting. Alerts may then not be delayed for grouping, because there is no later chance to send them. */
   #isLast = false;
 
   constructor(options: AnnouncerOptions) {
@@ -168,7 +168,7 @@ export class Announcer {
       const { key, group } = active;
       const reported = this.#reportedTo(key, active.scope);
       const causes = inhibitingKeys(active);
-      // Once a shared cause fires for one cluster, the pending alerts of the other clusters fire with it.
+      // Several clusters may have a problem with the same cause. When the alert of one cluster fires, the other pending alerts fire too.
       const joins = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
       if (!(isLast || reported.length > 0 || joins || isDueToFire(active))) continue;
       // Skip an alert whose cause is already firing. Another sender may have recorded that cause just now.

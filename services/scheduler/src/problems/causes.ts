@@ -48,8 +48,9 @@ export function causeKey(cluster: string | undefined, cause: string): string {
   return `${cluster ?? ''}/${cause}`;
 }
 /**
- * Returns the identity of an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. In a problem's rule, `group` joins related
- * kinds of problem into one alert. `per` names a fact, such as `destination`, whose values each get an alert of their own.
+ * Returns the identity of an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. Both come from the problem's rule. The rule's
+ * `group` joins related kinds of problem into one alert. Its `per` names a field of the problem, such as `destination`. Each value of that
+ * field gets a separate alert.
  */
 export function alertKey({ cluster, problem }: Finding): string {
   const { group = problem.id, per } = ruleOf(problem);
@@ -67,8 +68,7 @@ export function extentOf(problem: HealthProblem): string[] {
 }
 
 /**
- * Returns the keys of the alerts that inhibit the alert for this problem. They report possible causes, of which this problem would be only
- * a consequence.
+ * Returns the keys of the alerts that suppress (inhibit) the alert for this problem. Each of them reports a possible cause of this problem.
  */
 export function inhibitingKeys({ cluster, problem, isOfStandby }: Finding): string[] {
   // Standby daemons may reach different members, and so report the same outage as different kinds of problem. The kinds of outage therefore

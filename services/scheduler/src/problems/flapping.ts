@@ -11,8 +11,8 @@ const WINDOW_MS = 600_000;
 const TOTAL_MS_MIN = 60_000;
 const EPISODES_MIN = 3;
 /**
- * The longest duration that one observation adds to a problem's total. An observation normally adds the time since the previous
- * observation, but that time is too long if the process was paused.
+ * The most that one health check adds to a problem's total duration. A check normally adds the time since the previous check, but that
+ * would be too much if the process was suspended in between.
  */
 const SAMPLE_MS_MAX = 30_000;
 /** A flapping problem is resolved when it has been absent for this long, as with `keep_firing_for` in Prometheus. */
@@ -50,7 +50,8 @@ export class FlapDetector {
   }
 
   /**
-   * Returns when a problem began to flap, once its occurrences add up to twice the time for which its alert must be pending.
+   * Returns when a problem began to flap, which means to come and go repeatedly. An alert normally fires after its problem has lasted for a
+   * set time. A problem counts as flapping once its occurrences add up to twice that time.
    * @param firing The keys of the firing alerts. One alert covers all kinds of problem that are counted together.
    */
   flappingSinceMs(finding: Finding, firing: ReadonlySet<string>): number | undefined {

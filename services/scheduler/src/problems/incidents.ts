@@ -34,7 +34,7 @@ export function assignIncidents(
 
 function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: LoggedAlert | undefined): string {
   const { key, group, beganAt, impact, extent, sentTo } = alert;
-  // If the alert was already reported by the event of a failed task, reuse the incident that this event opened under the alert's key.
+  // A notification about a failed task may already have opened an incident under this alert's key. If so, reuse that incident.
   if (sentTo.length > 0) return key;
   if (worst !== undefined && worst.key !== key && compare(alert, worst) <= 0) return incidentOf(worst);
   if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;

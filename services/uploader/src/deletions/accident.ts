@@ -24,7 +24,7 @@ export interface Accident
     >,
     Pick<TrackedAlarm, 'disks' | 'nodes' | 'pattern'> {
   atMs: number;
-  /** True if no single deletion id can undo the accident, for example because it is the sum of several small deletions. */
+  /** True if the keys cannot be undeleted with the id of one deletion, for example because several small deletions added up. */
   isSum: boolean;
   /** Some of the deleted keys. The alarm ends when they exist again. */
   awaitedKeys: string[];
@@ -36,8 +36,8 @@ export interface Accident
   isConsequence?: boolean;
 
   /**
-   * The scope of the API server in which the deletion happened, and the latest time of the deletion. Both are used to group later deletions
-   * with this one. The field is absent if the time is imprecise.
+   * Identifies the API server through which the keys were deleted (`scope`), and when the most recent key was deleted. Both values are used
+   * to group later deletions with this one. The field is absent if the time is imprecise.
    */
   span?: { scope: string; endMs: number };
 }

@@ -6,7 +6,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
 
 /**
- * Reads information that delete events do not contain from the running cluster. Each method returns undefined if it fails. Keys are latin1
+ * Queries the running cluster for information that delete events do not contain. Each method returns undefined if it fails. Keys are latin1
  * text.
  */
 export interface ClusterReads {

@@ -14,8 +14,8 @@ import { standardObjectsOf } from './standard-objects.ts';
  */
 const POLL_UNTIL_MS = 7_000;
 /**
- * The maximum age of a suspected write that is checked in etcd. For an older write, the delta already shows how the Kubernetes controller
- * reacted.
+ * With encryption, a write can only be suspected of starting a deletion. It is checked in etcd only if it is at most this old. For an older
+ * write, the delta already shows how the Kubernetes controller reacted.
  */
 const SUSPECT_AGE_MS_MAX = 10_000;
 /** The time within which the API server deletes the first custom resources of a deleted CRD, or sets their deletionTimestamp. */
@@ -63,8 +63,8 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
 }
 
 /**
- * Returns whether the first resources of a CRD have all been deleted or modified since the suspected write, which indicates that the CRD is
- * being deleted.
+ * Reads the first few custom resources of a CRD, and returns whether all were deleted or modified after the suspected write to the CRD.
+ * That indicates that the CRD is being deleted.
  */
 async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
   const first = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];

@@ -60,8 +60,8 @@ export interface ReviewOptions {
   store: ObjectStore;
   packing: Packing;
   /**
-   * True if the rows were extracted from a full snapshot. Only the alarms are then saved, and not the rest of the detection state, because
-   * earlier rows may still be waiting in the event stream.
+   * True if the changes were extracted from a full snapshot. Earlier changes may then still be waiting in the event stream, so only the
+   * alarms are saved, and not the rest of the detection state.
    */
   isCatchUp?: boolean;
   signal: AbortSignal;

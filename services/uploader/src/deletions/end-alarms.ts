@@ -17,15 +17,15 @@ import { AWAITED_MAX } from './join-accidents.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
 /**
- * The kinds of objects that must exist again before an alarm is resolved, if encryption hides the objects' owners. Objects of these kinds
- * seldom have an owner, so an undelete restores them.
+ * The kinds of objects that an alarm waits for if encryption hides the objects' owners. The alarm is resolved when those objects exist
+ * again. Objects of these kinds seldom have an owner, so an undelete restores them.
  */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
 /**
  * Adds the objects that were deleted together with a namespace or CRD to the alarm's `awaited` list. The list contains hashes of the keys
- * that must exist again before the alarm is resolved (`backAt`). A recreated namespace alone does not resolve the alarm, because a GitOps
- * tool that recreates it restores only the objects that are in Git.
+ * that must exist again before the alarm is resolved (`backAt`). A recreated namespace alone does not resolve the alarm. A GitOps tool may
+ * recreate the namespace, but it restores only the objects that are in Git.
  */
 export async function awaitContent(
   alarms: readonly TrackedAlarm[],
@@ -104,7 +104,7 @@ export function noteUndeleted(
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline > timeline) return one;
-    // Ignore the revision of the deletion on another timeline, because revisions may be lower after a restore.
+    // Ignore the deletion's revision if the history has diverged since then (another timeline). Revisions may be lower after a restore.
     const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
     const isBack = (hash: string): boolean =>
       created.has(hash) && createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;

@@ -91,7 +91,7 @@ function findUnexplained(events: readonly KeyEvent[], { registries, terminating 
       if (write === undefined) terminatingKeys.delete(key);
       else if (write.lifecycle !== undefined) terminatingKeys.add(key);
     } else if (write === undefined && !isKnown && !isRoutineObject(location, false)) {
-      // The custom resources of a CRD are read, because their uids identify the dependents that were deleted with them.
+      // The custom resources of a deleted CRD are still read from etcd, because their uids identify the objects that they owned.
       const isContent = terminatingKeys.has(`${registry}/namespaces/${location.namespace}`);
       if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
     }
