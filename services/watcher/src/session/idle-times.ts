@@ -17,7 +17,7 @@ export class IdleTimes {
   /** The last long idle period: etcd stayed at `revision` until the time `until`. */
   #ended: CaptureFacts['idle'];
 
-  /** Records the position of a running capture, and returns the last long idle period in its timeline. */
+  /** Records how far capture has got. Returns the most recent long idle period in the cluster's current history (timeline). */
   note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
     const { timeline, revision, headRevision = revision } = position;
     const unchanged = this.#unchanged;

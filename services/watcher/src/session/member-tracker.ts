@@ -27,8 +27,8 @@ export interface MemberTrackerOptions {
 
 const TIMEOUT_MS = 5_000;
 /**
- * The maximum age of the object that queries the members. Replacing it refreshes the cached quotas and closes the connections to removed
- * members.
+ * The object that queries the members is replaced when it reaches this age. That refreshes the cached quotas, and closes the connections to
+ * removed members.
  */
 const READER_AGE_MS_MAX = 3_600_000;
 /** How long a network partition must last before this daemon steps down. It is longer than a member restart or a leader election. */
@@ -92,7 +92,7 @@ export class MemberTracker implements Disposable {
     return assessed;
   }
 
-  /** Chooses between the configured and the fallback endpoints for the next session. No request is sent for a single-member cluster. */
+  /** Chooses between the configured and the fallback endpoints for the next watch. No request is sent for a single-member cluster. */
   async reroute(hash: HashMode, signal: AbortSignal): Promise<void> {
     const { recorder, context, spec } = this.#options;
     if (this.#isRerouted) {
@@ -107,8 +107,8 @@ export class MemberTracker implements Disposable {
   }
 
   /**
-   * Checks that a member belongs to the majority. It is called if the member's history differs from the captured history, before a new
-   * history is begun for that reason.
+   * Checks that a member belongs to the majority. If a member's history differs from the captured history, this check runs before the
+   * watcher accepts the difference and begins a new history.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
