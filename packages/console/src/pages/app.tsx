@@ -47,7 +47,7 @@ export function App(): ReactNode {
   const wanted = usePlace();
   const { data: session } = useSession();
   const only = useOnlyCluster(session?.hasFleet === true);
-  // The start page of a single cluster is its overview, whose route is `timeline`.
+  // If the console serves only one cluster, the start page is that cluster's overview. The overview's route is named `timeline`.
   const place = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
   // The fleet-wide pages can be shown without waiting for the names of the clusters.
   const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
@@ -92,7 +92,8 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 }
 
 /**
- * Returns the requested page, or a default page if the cluster does not have it. The source `etcd` is a running cluster without backups.
+ * Returns the requested page, or a default page if the requested page is unavailable for this cluster. `source` is `etcd` for a running
+ * cluster without backups.
  */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
@@ -157,7 +158,8 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     n: () =>
       go(at === undefined || LIVE_PAGES.has(page) ? placeAtMoment(place, lastAt.current) : placeAtPresent(place)),
   });
-  // Without a quorum, show the outage page instead of these pages. Their requests would hang and then time out, which would hide the cause.
+  // Check whether the page needs an etcd quorum. If quorum is lost, the outage page replaces it, because its requests would only time out
+  // without showing the cause.
   const needsQuorum = isPresent && page !== 'members';
   const isInDoubt = needsQuorum && (live === undefined || liveError !== null);
   const { outages } = usePresentMembers(cluster, isInDoubt);
@@ -182,7 +184,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
-        // The overview of a fleet's cluster shows this error itself, below its headline.
+        // In a fleet, the cluster's overview page already shows this error below its headline.
         error !== null &&
         !isLive &&
         !(isFleet && page === 'timeline') && <Failure error={error} onRetry={() => void refetch()} />

@@ -35,8 +35,8 @@ export function describeForKubectl(problem: HealthProblem, context: RemedyContex
 }
 
 /**
- * Translates the etcd-ops command that `status` advises, such as `recover quorum`, into advice with kubectl. Most cases match on that
- * command and not on the problem's id, so a new kind of problem gets a remedy, too.
+ * Translates a command that `etcd-ops status` recommends, such as `recover quorum`, into advice that uses kubectl. Most of the advice is
+ * selected by the command instead of the problem's id, so that new kinds of problem get advice too.
  */
 function remedyOf(problem: HealthProblem, command: readonly string[], context: RemedyContext): string {
   const { backup, members, operatorNamespace } = context;
@@ -162,14 +162,17 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
   return `${keep}To undo the deletion: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
 }
 
-/** Returns the advice for a loss that was intended. The alarm is cleared by releasing the pin that protects the earlier state. */
+/**
+ * Returns the advice for a user who deleted the data on purpose. To clear the alarm, the user removes the pin that keeps the state before
+ * the deletion restorable.
+ */
 function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
   return pin === undefined ? '' : ` If this was intended: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
 }
 
 /**
  * Returns the command that creates a restore task. The StatefulSet's name is guessed from a pod name, or else from the Service name. The
- * task checks the name when it makes its plan.
+ * task verifies the guessed name when it plans the restore.
  */
 function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: number; revision: number }): string {
   const pod = members.map(podOf).find((name) => name !== undefined);

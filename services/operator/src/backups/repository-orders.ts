@@ -12,8 +12,9 @@ import { openUnregisteredStore } from './unregistered-store.ts';
 const CONCURRENCY_MAX = 2;
 
 /**
- * Records in the repositories two requests that are not part of a cluster spec: the confirmation of a shorter retention policy, and the
- * deletion of a suspended EtcdBackup. A suspended backup has no watcher that could record its deletion.
+ * Writes two things to a cluster's repository that a cluster spec cannot express:
+ * - The user has confirmed a shorter retention policy.
+ * - A suspended EtcdBackup was deleted. The watcher service does not run for a suspended backup, so it cannot record the deletion.
  */
 export async function runRepositoryOrders(operator: Operator): Promise<void> {
   const { backups, context, signal } = operator;
@@ -49,8 +50,8 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
 }
 
 /**
- * Confirms a pending retention change. The annotation must contain the time at which that change takes effect, so an old annotation cannot
- * confirm a later change.
+ * Confirms a pending change of the retention policy. The confirming annotation on the EtcdBackup must contain the time at which the change
+ * takes effect. An old annotation therefore cannot confirm a later change.
  */
 async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
@@ -63,7 +64,8 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
   const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
   if (confirmed.length === 0) return;
   await endHeldRetentions(store, cluster, confirmed);
-  // Make the restorers read the repository again. Otherwise they would report the pending change until their next regular read.
+  // Make the restorer service read the repository again. Otherwise it would keep reporting the change as pending until its next scheduled
+  // read.
   await askFleetPage(context.ops, { after: undefined, confirm: cluster });
 }
 

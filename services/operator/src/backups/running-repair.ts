@@ -3,7 +3,7 @@ import type { EtcdFacts } from '@etcd-ops/bus';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdTask } from '../resources/etcd-task.ts';
 
-/** How long after a successful task the services may still report the old problems. */
+/** How long the services may keep reporting a problem after a task has fixed it. */
 const REPORT_MS = 60_000;
 
 /** An EtcdTask that has stopped members on purpose, to restore the cluster or to replace one of them. */
@@ -17,7 +17,7 @@ export interface Repair {
 }
 
 /**
- * Returns whether a problem is an expected effect of the task. Problems of other members are not expected, and neither are problems that
+ * Returns whether a problem is an expected side effect of the task. It is not if it concerns a member that the task did not stop, or if it
  * began after the task ended.
  */
 export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
@@ -34,8 +34,8 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
 }
 
 /**
- * Finds the running or just finished task that has stopped members of an EtcdBackup's etcd. This includes a task that restores this etcd
- * from the backups of another cluster.
+ * Finds a task that has stopped members of an EtcdBackup's etcd, and is still running or has just finished. The task may also be restoring
+ * this etcd from another cluster's backups.
  */
 export function findRepair(
   tasks: readonly EtcdTask[],

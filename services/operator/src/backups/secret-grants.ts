@@ -10,9 +10,12 @@ import { RBAC, SecretAccess } from './secret-access.ts';
 const USE_LABEL = `${GROUP}/secrets-for`;
 /** What a Secret is for: connecting to etcd, signing in to the object store, or decrypting backups (`identity`, a private age key). */
 const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
-/** Resync period of the Roles. They are in tenants' namespaces, where they may be edited or deleted. */
+/** How often the Roles are checked and corrected. The Roles are in tenants' namespaces, where tenants may edit or delete them. */
 const COMPARE_MS = 60_000;
-/** The ClusterRole of the chart that owns the Roles, so that Kubernetes removes them when the chart is uninstalled. */
+/**
+ * The path of a ClusterRole that the Helm chart installs. This ClusterRole owns the Roles, so Kubernetes removes them when the chart is
+ * uninstalled.
+ */
 const OWNER_PATH = `/apis/${RBAC}/v1/clusterroles/etcd-ops-installation`;
 
 interface RoleOrBinding {
@@ -21,7 +24,7 @@ interface RoleOrBinding {
   subjects?: { name: string }[];
 }
 
-/** The Secrets of one namespace that are needed for one use. */
+/** The Secrets in one namespace that are needed for one purpose, such as connecting to etcd. */
 interface Grant {
   /** The names of the Secrets that each holder, such as a cluster, needs. */
   needs: Map<string, string[]>;
@@ -75,8 +78,8 @@ export class SecretGrants {
   }
 
   /**
-   * Records which Secrets the holder needs. Returns the keys of the Roles that the holder used before or uses now, because those Roles may
-   * have to be updated.
+   * Records which Secrets `holder`, such as a cluster, needs. Returns the keys of the Roles that may have to be updated, which are the
+   * Roles for its previous and its current Secrets.
    */
   #recordNeeds(holder: string, spec: ClusterSpec | undefined): string[] {
     const before = this.#placesByHolder.get(holder) ?? [];
@@ -120,7 +123,7 @@ export class SecretGrants {
     const known = new Map([...this.#grants].map(([place, { writing }]) => [place, writing]));
     const [roles, bindings] = [await list('roles'), await list('rolebindings')];
     for (const place of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
-      // A Role that was written during the listing is newer than the listed version.
+      // Skip a Role that was written while the Roles were being listed, because the list has an outdated version of it.
       if (this.#grants.get(place)?.writing !== known.get(place)) continue;
       const [grant, role, binding] = [this.#grantAt(place), roles.get(place), bindings.get(place)];
       grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');

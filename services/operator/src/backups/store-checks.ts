@@ -25,8 +25,8 @@ const TIMEOUT_MS = 10_000;
 const PROBED_FOLDER = 'etcd-ops.probe/';
 
 /**
- * Maintains the condition Ready of each EtcdStore, which says whether the bucket can be listed with its credentials. Nothing is written to
- * a store.
+ * Maintains the Ready condition of each EtcdStore. The condition says whether the bucket can be listed with the EtcdStore's credentials.
+ * The check writes nothing to the bucket.
  */
 export async function runStoreChecks(operator: Operator): Promise<void> {
   const { stores, statuses, events, context, signal } = operator;

@@ -1,6 +1,6 @@
 import { shellLine } from '@etcd-ops/texts';
 
-/** Returns the kubectl command, in backquotes, that sets a confirming annotation on an EtcdBackup. */
+/** Returns the kubectl command, in backquotes, with which a user confirms an action by annotating an EtcdBackup. */
 export function annotateCommand(
   { namespace, name }: { namespace: string; name: string },
   key: string,

@@ -58,8 +58,8 @@ export function describeFailure(failure: Failure, ofTask?: Surface): string {
 }
 
 /**
- * Describes an error for a condition. Only the messages of etcd-ops and of the API server are shown, because other messages may contain a
- * secret.
+ * Describes an error for a status condition. The error's message is included only if it comes from etcd-ops or the API server, because
+ * other messages may contain a secret.
  */
 export function describeThrown(error: unknown, ofTask?: Surface): string {
   return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), ofTask);

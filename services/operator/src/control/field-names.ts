@@ -1,7 +1,7 @@
 import type { Failure } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode, EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
 
-/** Maps the flags that the services' messages mention to the corresponding fields of a resource. */
+/** Maps CLI flags to the corresponding fields of the custom resources, for use in messages from the services. */
 const FIELDS: Readonly<Record<string, string>> = {
   bucket: "the EtcdStore's bucket",
   'store-endpoint': "the EtcdStore's endpoint",
@@ -76,8 +76,8 @@ export function failureOn(say: Surface, failure: Failure): Failure {
 }
 
 /**
- * Removes the sentences of a remedy that suggest an `etcd-ops` command. Such a command would have no access to the resource's Secrets or
- * store.
+ * Removes every sentence that suggests an `etcd-ops` command from an error's advice. The command would have no access to the custom
+ * resource's Secrets or backup store.
  */
 export function withoutCommands(remedy: string): string {
   return remedy

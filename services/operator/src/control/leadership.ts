@@ -20,9 +20,11 @@ interface Lease {
 type LeadershipOptions = Omit<LoopTools, 'signal'> & { namespace: string; seconds: number };
 
 /**
- * Implements leader election with a Lease, because the client library has none. As in client-go, a Lease has expired when it has not
- * changed for its duration, measured by the observer's own clock. Clocks therefore need not agree. A former leader may still finish a
- * request, so anything that must happen only once is also guarded by the `resourceVersion` of its task.
+ * Implements leader election with a Lease, because the Kubernetes client library does not provide it. As in client-go, a replica considers
+ * the Lease expired if it has seen no change for the Lease duration. Each replica uses its own clock, so clocks need not agree.
+ *
+ * A former leader may still finish a request. Any action that must happen only once is therefore also guarded by the EtcdTask's
+ * `resourceVersion`.
  */
 export class Leadership {
   readonly #options: LeadershipOptions;

@@ -80,7 +80,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     for (const informer of this.#informers.values()) informer.on('delete', listener);
   }
 
-  /** Works like `follow`, but ignores updates that keep `metadata.generation`, such as those of the status or labels. */
+  /** Works like `follow`, but ignores updates that leave `metadata.generation` unchanged, such as status or label updates. */
   followSpecs(listener: (resource: One) => void): void {
     const generations = new Map<string, number | undefined>();
     this.follow((one) => {

@@ -31,7 +31,7 @@ export class WorkQueue {
 
   add(key: string): void {
     this.#waiting.add(key);
-    // Processing is deferred, because an informer reports a deletion before its cache shows it.
+    // Defer the processing, because an informer reports a deletion before it removes the resource from its cache.
     queueMicrotask(() => this.#next());
   }
 

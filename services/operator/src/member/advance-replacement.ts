@@ -102,7 +102,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (result === undefined || reports === undefined) {
     return POLL_MS;
   }
-  // The plan is made again, because the member may have recovered or another member may have failed since the approval.
+  // Plan the replacement again. Since the user's approval, the member may have recovered, or another member may have failed.
   const [approved, plan] = [run.status.plan!, await planReplacement(run)];
   const actions = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
   const fields = ['statefulSetUid', 'members', ...actions] as const;
@@ -110,7 +110,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
     await new VolumeJobs(run).removeStep('measure');
     return await run.propose(plan, 'The members have changed since the plan was approved, so this is a new plan. ');
   }
-  // A member that has already joined needs no restart. At most, it must be promoted, or an alarm must be disarmed.
+  // A member that has already joined needs no restart. It may still need to be promoted from learner, or to have an alarm disarmed.
   if (!plan.steps!.includes('start')) {
     return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
   }

@@ -3,8 +3,8 @@ import { corePath, type Pod } from '../restore/stateful-set.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
 /**
- * The finalizer that keeps one member stopped. A StatefulSet cannot scale down an arbitrary pod. But a deleted pod with a finalizer ends
- * its containers and keeps its name, so the controller cannot recreate it.
+ * The finalizer that keeps one member stopped. A StatefulSet cannot scale down an arbitrary pod, so the operator adds this finalizer and
+ * deletes the pod. The containers stop, but the pod object remains, so the controller cannot recreate the pod.
  */
 const HOLD = `${GROUP}/replace-member`;
 
@@ -12,7 +12,7 @@ export async function findPod(run: TaskRun): Promise<Pod | undefined> {
   return await run.operator.api.get<Pod>(podPath(run));
 }
 
-/** Takes the next step in stopping the member's pod. Returns true once its containers have ended, and it cannot be recreated. */
+/** Takes the next step in stopping the member's pod. Returns true once the containers have stopped and the pod cannot be recreated. */
 export async function holdPod(run: TaskRun): Promise<boolean> {
   const pod = await findPod(run);
   if (pod === undefined) {

@@ -35,7 +35,7 @@ export async function planRecovery(
   return await planMemberRecovery(request, await openContext(run));
 }
 
-/** Applies a plan of `recover member`, and stops where the member would have to be started. */
+/** Applies a plan of `recover member`, up to the step that starts the member. That step is not run. */
 export async function applyRecovery(run: TaskRun, plan: MemberRecoveryPlan): Promise<void> {
   try {
     await applyMemberRecovery(plan, await openContext(run));

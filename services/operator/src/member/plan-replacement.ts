@@ -84,9 +84,9 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
 }
 
 /**
- * Returns whether the member must join as a voter instead of a learner. Bitnami's older start scripts may run `member update`
- * (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter, although it has no vote and can no longer be
- * promoted. A pod with those scripts therefore joins as a voter, as the scripts themselves would add it.
+ * Returns whether the member must join as a voter instead of a learner. Older versions of Bitnami's start scripts may run `member update`
+ * (etcd_initialize in libetcd.sh). After that command, most etcd releases list a learner as a voter, although it has no vote and can no
+ * longer be promoted. A pod that uses those scripts therefore joins as a voter, which is also how the scripts add a member.
  */
 export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
   return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;

@@ -12,15 +12,16 @@ import { describeObstacle, planRemoval } from './plan-removal.ts';
 
 const POLL_MS = 1_000;
 /**
- * Timeouts for the Jobs of this task. They are longer than those of a restore's optional Jobs, because waiting here does not extend an
- * outage.
+ * Timeouts for the Jobs that remove old data. A restore uses shorter timeouts for its optional Jobs, because waiting prolongs the outage
+ * during a restore.
  */
 const PATIENCE = { heldUpMs: 120_000, idleMs: 300_000 };
 
 /**
- * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs on the members' volumes list the folders for
- * the plan, and remove them after the approval. No Job runs while another task writes to this etcd. The task needs neither etcd nor the
- * backups, because a full volume may have stopped both.
+ * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs list the folders of old data on the members'
+ * volumes. Once the user has approved that list, Jobs remove the folders. No Job runs while another task writes to this etcd.
+ *
+ * The task needs neither etcd nor the backups, because a full volume may have made both unavailable.
  */
 export async function advanceRemoval(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -70,8 +71,8 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   const set = await sameStatefulSet(run);
   const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
   const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
-  // Detect whether etcd was stopped for the plan and has been started since. A Job may then lock etcd out of its volume. Only a Job that
-  // has read a volume while etcd was running proves that both use the same SELinux label.
+  // Detect whether etcd was stopped when the plan was made, and has been started since. A Job with a different SELinux label could now lock
+  // etcd out of its volume. The labels are known to match only if a Job has read the volume while etcd was running.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
   if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
     throw giveUp('The StatefulSet has changed since the plan.');

@@ -4,8 +4,8 @@ import type { StatefulSet } from '../restore/stateful-set.ts';
 import type { JobsState } from '../restore/volume-jobs.ts';
 
 /**
- * Plans a `removeOldData` task from the folders that its Jobs have found. The plan lists each folder by name, so a folder that is created
- * later is never removed.
+ * Plans a `removeOldData` task from the folders that the task's Jobs found on the volumes. The plan lists each folder by name, so a folder
+ * created after planning is never removed.
  */
 export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: JobsState) {
   const template = JSON.stringify(set.spec.template.spec);

@@ -60,8 +60,8 @@ function structuralSchema(schema: z.ZodType): object {
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
       // `textMatching` has turned the pattern into a CEL rule.
       if ('x-kubernetes-validations' in jsonSchema) delete jsonSchema.pattern;
-      // Remove an empty map of properties, because the API server drops it. The file would otherwise differ from the stored definition, and
-      // Helm 4 reports that as a conflict.
+      // Remove an empty `properties` map, as the API server does. Otherwise the generated file would differ from the stored CRD, and Helm 4
+      // would report a conflict.
       if (Object.keys(jsonSchema.properties ?? {}).length === 0) delete jsonSchema.properties;
       if (jsonSchema.type === 'integer') jsonSchema.format = 'int64';
     },

@@ -26,8 +26,8 @@ import {
 /** This annotation confirms that backups go to a different location than `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
 /**
- * This annotation lets a fenced EtcdBackup take over its repository from a cluster with a diverged history. Its value is the id of the
- * fence.
+ * An EtcdBackup is fenced (blocked from writing) when a cluster with a diverged history writes to its repository. This annotation lets the
+ * EtcdBackup take the repository over. Its value is the id of the fence.
  */
 export const TAKE_OVER = `${GROUP}/take-over`;
 /**
@@ -269,7 +269,7 @@ export const BACKUPS: Kind = {
   ],
   laterColumns: [
     conditionColumn('Healthy', 'Healthy', 'status'),
-    // The column is a string, because kubectl would show a date as an age, which cannot be used as the point in time of a task.
+    // The column has the type string, because kubectl would show a date as an age. Users need the exact time to put into an EtcdTask.
     { name: 'From-Time', type: 'string', jsonPath: '.status.restorable.fromTime' },
     { name: 'To-Time', type: 'string', jsonPath: '.status.restorable.toTime' },
   ],

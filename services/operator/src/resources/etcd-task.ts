@@ -138,7 +138,10 @@ const rollbackSchema = z
   );
 
 const textsSchema = z.record(z.string(), z.string());
-/** A pod field that is passed through unchecked. The API server validates it when the Job is created, which is before etcd is stopped. */
+/**
+ * A pod field that the operator copies into its Jobs without checking it. The API server validates the field when a Job is created, which
+ * happens before etcd is stopped.
+ */
 const podFieldSchema = z.object({}).meta({ 'x-kubernetes-preserve-unknown-fields': true });
 const amountsSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
 
@@ -257,7 +260,7 @@ const removeOldDataSchema = z.object({
   ...volumeOptionsSchema.shape,
 });
 
-/** The largest allowed number of seconds. A Kubernetes Job has the same limit for its fields of the same names. */
+/** The upper limit of the task fields that are given in seconds. It matches the limit of the same fields in a Kubernetes Job. */
 const SECONDS_MAX = 2 ** 31 - 1;
 
 const specSchema = z

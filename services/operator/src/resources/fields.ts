@@ -130,7 +130,10 @@ export interface Kind {
   spec: z.ZodType;
   status: z.ZodType;
   columns: readonly Column[];
-  /** Columns that come after the age and the wide columns, because scripts rely on the column positions of earlier releases. */
+  /**
+   * Columns that are printed after the age column and the `-o wide` columns. They come last because scripts rely on the column positions of
+   * earlier releases.
+   */
   laterColumns?: readonly Column[];
 }
 
@@ -139,7 +142,8 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
 }
 
 /**
- * The column that shows the age of a status. It reveals when the operator is down, because the other columns then keep their last values.
+ * The column that shows how long ago the status was updated. If the operator is down, this age grows while the other columns keep their
+ * outdated values.
  */
 export const OBSERVED_COLUMN: Column = { name: 'Observed', type: 'date', jsonPath: '.status.observedAt' };
 

@@ -39,7 +39,7 @@ const PIN_MS = 30 * 86_400_000;
 /** Timeout for stopping the members. A pod on a lost node never terminates by itself. */
 const STOP_MS_MAX = 10 * 60_000;
 /**
- * Timeout for the check of the restored etcd. It is as long as that of `verify --boot`, because etcd reads all rows before it serves
+ * Timeout for checking the restored etcd. It equals the timeout of `verify --boot`, because etcd reads its whole database before it serves
  * requests.
  */
 const CHECK_MS_MAX = 30 * 60_000;
@@ -50,7 +50,10 @@ const SWAP_AGAIN_MS = 15_000;
 const JOB_START_MS_MAX = 5 * 60_000;
 /** How long to wait for the members' pods to be created again. */
 const START_MS_MAX = 60_000;
-/** How long to wait for the old members to serve requests again. Bitnami's chart runs its first readiness probe after a minute. */
+/**
+ * How long to wait for the original members to serve requests again after an aborted restore. Bitnami's chart waits a minute before it
+ * starts the readiness probe.
+ */
 const RETURN_MS_MAX = 150_000;
 const PROBING = 'Checking that the Jobs can run and read the backups.';
 const FILLING = 'etcd is stopped. Restoring the data to the volumes.';
@@ -114,7 +117,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
   if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The source');
   if (run.task.spec.restore!.keepPassword === true) {
-    // The users in the EtcdBackup may have changed since the plan was made.
+    // The etcd users that the EtcdBackup specifies may have changed since the restore was planned.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
     const { full } = ofSource ?? (await planMoment(run, { timeline, revision }));
     const { lockout, isRefused } = await checkPasswords(run, full);
@@ -172,7 +175,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const reports = await measureBesideMembers(run, set);
   if (reports === undefined) return POLL_MS;
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
-  // Look up the sizes again instead of taking them from the plan, because the CRDs of version 0.8 drop those fields.
+  // Look up the database sizes again. They cannot be read from the stored plan, because the CRDs of version 0.8 drop those fields.
   const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
   if (state === undefined) return await planAgain(run, 'The source');
   await refuseBeforeStop(run, reports, state.database);
@@ -191,8 +194,8 @@ function hasSource({ task }: TaskRun): boolean {
 }
 
 /**
- * Checks again whether the StatefulSet runs a different cluster than the one that was backed up. The EtcdBackup may have changed since the
- * plan was made, and version 0.3 did not check this in its plans.
+ * Checks again whether the StatefulSet runs a different cluster than the one that was backed up. The check is repeated because the
+ * EtcdBackup may have changed since planning, and because version 0.3 skipped the check when planning.
  */
 async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
@@ -210,8 +213,8 @@ async function stop(run: TaskRun): Promise<number> {
     await run.showProgress(`Stop: ${pods.length} left`);
     return POLL_MS;
   }
-  // The highest revision that clients may have seen is known only once etcd has stopped. The bumped revision is recorded, because all
-  // members must get the same value.
+  // Compute the revision to which the restored data is bumped. It must exceed every revision that clients have seen, so it is known only
+  // after etcd has stopped. It is saved in the status, because all members need the same value.
   const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
   const last = savesReplacedState(run) ? await pinLastState(run) : undefined;
   return await goTo(run, 'Fill', {
@@ -229,7 +232,10 @@ async function raiseAboveBackup(run: TaskRun): Promise<number> {
   return bumped.revision;
 }
 
-/** Pins the state that the restore replaces. A permanent error is ignored, because damaged backups may be the reason for this restore. */
+/**
+ * Pins etcd's state from before the restore, so that retention keeps it. A permanent error is ignored, because damaged backups may be the
+ * reason for this restore.
+ */
 async function pinLastState(run: TaskRun) {
   return await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
@@ -265,8 +271,8 @@ async function swap(run: TaskRun): Promise<number | undefined> {
     );
   }
   const jobs = new VolumeJobs(run);
-  // Delete the Jobs of the step Fill first. The namespace's quota may allow only one Job per member, which is all that the step Probe has
-  // tested.
+  // Delete the Jobs of the step Fill before creating new Jobs. The namespace's quota may allow only one Job per member, and the step Probe
+  // did not test more than that.
   await jobs.removeStep('fill');
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
@@ -419,8 +425,8 @@ function memberCount({ status }: TaskRun): number {
 }
 
 /**
- * Pins a revision for this task. Returns undefined if another cluster writes to the repository, in which case the backups are read without
- * a pin.
+ * Pins a revision for this task, so that retention keeps it. Returns undefined if another cluster writes to the repository. The restore
+ * then reads the backups without that protection.
  */
 async function pin(
   run: TaskRun,

@@ -9,21 +9,25 @@ import { openReadOnly } from './source/source-access.ts';
 import { taskCredentials } from './source/task-credentials.ts';
 
 /**
- * Makes the password comparisons run one at a time. Each downloads a full snapshot, and the spool directory may have space for only one.
+ * Makes the password comparisons run one at a time. Each comparison downloads a full snapshot, and the spool directory may have space for
+ * only one snapshot.
  */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {
-  /** The etcd users who keep the passwords from their Secrets after the restore. */
+  /** The etcd users whose current passwords, as given in their Secrets, stay valid after the restore. */
   kept: string[];
   /** Why the restore would lock out the etcd users that the EtcdBackup names. */
   lockout?: string | undefined;
   /**
-   * True if the task asks to keep a password that cannot be kept. Other lockouts are left to the user who approves the plan, because the
-   * Secret can still be changed.
+   * True if the task asks to keep a password that cannot be kept, in which case the task is refused. For any other lockout, the user
+   * decides whether to approve the restore, because the Secret can still be changed.
    */
   isRefused?: boolean;
-  /** True if the restored state has all the users that the EtcdBackup names, but at least one of them has a different password there. */
+  /**
+   * True if every etcd user that the EtcdBackup specifies exists in the restored data, but at least one has a different password than its
+   * Secret.
+   */
   locksOut?: boolean;
   warnings: string[];
 }
@@ -56,8 +60,8 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // Only warn, because the restore itself may still succeed. It may be able to avoid a damaged full snapshot, and unlike this check it
-    // needs no disk space in the operator's pod.
+    // A failed check causes only a warning, because the restore may still succeed. The restore may be able to avoid a damaged full
+    // snapshot, and it needs no disk space in the operator's pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
     return {
       kept,
@@ -76,9 +80,9 @@ export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<Ta
 }
 
 /**
- * Decides whether the restore would lock out the backup's users, and which passwords it keeps.
- * @param matches Undefined if authentication is off in the restored state.
- * @param keeping The command for the same task with `keepPassword`.
+ * Decides whether the restore would lock out the etcd users that the EtcdBackup specifies, and which current passwords the restore keeps.
+ * @param matches Undefined if authentication is off in the restored data.
+ * @param keeping The command that creates the same task with `keepPassword` set.
  */
 export function judgePasswords(
   matches: ReadonlyMap<string, PasswordMatch> | undefined,
@@ -123,7 +127,10 @@ export function judgePasswords(
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }
 
-/** Returns the hashes of the passwords that an approved plan keeps. The Jobs write these hashes into the restored data. */
+/**
+ * Returns the hashes of the current etcd passwords that must stay valid after the restore. The Jobs write these hashes into the restored
+ * data.
+ */
 export async function hashKeptPasswords(run: TaskRun): Promise<Record<string, string> | undefined> {
   const kept = run.status.plan?.keptPasswords;
   return kept && (await hashPasswords((await fetchUsers(run)).filter(({ username }) => kept.includes(username))));

@@ -12,8 +12,8 @@ const FILL_END_MS_MAX = 45_000;
 const DISCARD_MS_MAX = 180_000;
 
 /**
- * Removes the new data of an aborted restore, because the old etcd needs that disk space to start. etcd is down in the meantime, so the
- * timeouts are short. Returns undefined while the removal runs, and then messages about any data that may be left.
+ * Removes the data that an aborted restore wrote, because the original etcd needs that disk space to start. etcd is down in the meantime,
+ * so the timeouts are short. Returns undefined while the removal runs. Afterwards, it returns messages about any data that may remain.
  */
 export async function discardFills(run: TaskRun): Promise<string[] | undefined> {
   const { statefulSetUid, members = [] } = run.status.plan ?? {};

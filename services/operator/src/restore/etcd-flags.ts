@@ -42,7 +42,7 @@ export class EtcdFlags {
     const assigned = new Map<string, string>();
     for (const [, name = '', word = ''] of this.#script.matchAll(ASSIGNMENT)) {
       const value = this.#expandAsShell(word);
-      // A variable that the script sets to different values stays unresolved, because it is unknown which branch of the script runs.
+      // If the script assigns different values to a variable, leave the variable unresolved. It is unknown which branch of the script runs.
       assigned.set(name, (assigned.get(name) ?? value) === value ? value : `$(${name})`);
       this.#variables.set(name, assigned.get(name)!);
     }

@@ -14,8 +14,8 @@ export interface OldMembers {
 }
 
 /**
- * Checks whether the old members serve again after an aborted restore. A preStop hook may have removed some from the cluster while their
- * pods stopped.
+ * Checks whether the original members serve requests again after an aborted restore. A preStop hook may have removed some members from the
+ * cluster when their pods were stopped.
  */
 export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise<OldMembers> {
   const { api, context, signal } = run.operator;

@@ -59,12 +59,12 @@ export class MemberPods {
   }
 
   /**
-   * Returns why the API server would reject the members' pods if they were created again. The running pods do not show this, because an
-   * admission rule that was added later affects only new pods.
+   * Returns the reason why the API server would refuse to recreate the members' pods. This can happen even though the pods are running,
+   * because a new admission rule applies only to new pods.
    */
   async refusal(): Promise<string | undefined> {
     const why = await this.#create(this.#names[0]!, '?dryRun=All');
-    // An exhausted quota is ignored, because the running pods still count against it and free their share when they stop.
+    // Ignore an exhausted resource quota. The running pods still count against the quota, and will release their share when they stop.
     return why !== undefined && isQuotaUsedUp(why) ? undefined : why;
   }
 
@@ -84,8 +84,8 @@ export class MemberPods {
   }
 
   /**
-   * Creates a pod, and returns the reason if the API server rejects it. The API server checks admission rules before it checks whether the
-   * name exists, so this also works as a test for an existing pod.
+   * Creates a pod, and returns the reason if the API server rejects it. This can also test whether an existing pod could be recreated,
+   * because the API server applies admission rules before it checks for a duplicate name.
    */
   async #create(name: string, query = ''): Promise<string | undefined> {
     try {

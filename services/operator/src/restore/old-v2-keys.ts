@@ -12,7 +12,10 @@ export async function findV2Keys(run: TaskRun, target: TaskPlan['target']): Prom
   return names?.length === 0 ? undefined : (names ?? []);
 }
 
-/** Explains how to save the v2 keys from the first member's volume, where a restore has moved them into the folder `aside`. */
+/**
+ * Explains how to save the keys of etcd's v2 API after a restore. They are in the old data, which the restore moved into the folder `aside`
+ * on the first member's volume.
+ */
 export function describeV2Keys({ v2Keys, members }: Pick<TaskPlan, 'v2Keys' | 'members'>, aside = ''): string[] {
   if (v2Keys === undefined) return [];
   const { data, wal } = members![0]!;

@@ -1,8 +1,8 @@
 import type { StatefulSet } from './stateful-set.ts';
 
 /**
- * Returns advice on pausing each controller that would scale a StatefulSet up during its restore. Such a controller is Argo CD, Flux, or
- * the controller of a resource that owns the StatefulSet.
+ * Returns advice on pausing the controllers that would scale a StatefulSet back up during a restore. These can be Argo CD, Flux, or the
+ * controller of the resource that owns the StatefulSet.
  */
 export function pauseFirst({ metadata }: StatefulSet): string[] {
   const { name, ownerReferences = [], labels = {}, annotations = {} } = metadata;

@@ -76,7 +76,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   };
 }
 
-/** Returns the member of each pod. It skips the checks that are needed only before all pods are stopped. @throws TaskFailure */
+/** Returns the etcd member that runs in each pod. It skips the checks that matter only if all pods will be stopped. @throws TaskFailure */
 export function runningMembers(
   set: StatefulSet,
   options: VolumeOptions,
@@ -156,7 +156,7 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
     new TaskFailure(
       `The ${what} of ${pod.name} cannot be read from the StatefulSet. Set it in ${taskFieldName(options)}.${field}.`,
     );
-  // A wrong name does no harm, because etcd takes its identity from the data directory and publishes its name again at each start.
+  // A wrong member name does no harm. etcd takes its identity from the data directory, and announces its name to the cluster at each start.
   const name = named(options.memberName) ?? known(flags.get('name')) ?? pod.name;
   const listed = known(flags.get('initial-cluster'))
     ?.split(',')

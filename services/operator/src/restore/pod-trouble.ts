@@ -46,8 +46,8 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
 }
 
 /**
- * Returns whether an admission rule has rejected a request permanently. An exhausted quota is not permanent, because the quota is freed
- * when other pods end.
+ * Returns whether an admission rule has rejected a request permanently. A rejection due to an exhausted quota is temporary, because other
+ * pods release their quota when they end.
  */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
@@ -59,7 +59,7 @@ export function isQuotaUsedUp(message: string): boolean {
 
 export function asSentence(text: string): string {
   const line = stripVTControlCharacters(text).replaceAll(/\s+/g, ' ').trim();
-  // Keep the end of a long text, too, because the output of a probe names the cause at its end.
+  // When shortening a long text, keep its end as well as its beginning. A failed probe names the cause at the end of its output.
   const half = REASON_LENGTH_MAX / 2;
   return (line.length > REASON_LENGTH_MAX ? `${line.slice(0, half)} ... ${line.slice(-half)}` : line).replace(
     /(?<![.!?])$/,

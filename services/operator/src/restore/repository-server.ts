@@ -25,7 +25,10 @@ const TLS_SECRET = 'etcd-ops-operator-tls';
  * operator.
  */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
-/** How long an accepted token is cached. A Job reads thousands of deltas, and each check costs two requests to the API server. */
+/**
+ * How long a Job's token is cached after it was verified. A Job reads thousands of deltas, and each verification costs two requests to the
+ * API server.
+ */
 const ADMITTED_MS = 5_000;
 const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
 
@@ -59,8 +62,8 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
 }
 
 /**
- * Reads or creates the TLS certificate that all replicas share. If two replicas create it at the same time, one fails, and reads the
- * other's certificate on its next attempt.
+ * Reads or creates the TLS certificate that all operator replicas share. If two replicas try to create it at the same time, one of them
+ * fails. That replica then reads the existing certificate when it retries.
  */
 async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ certificate: string; key: string }> {
   const { operatorNamespace: namespace } = settings;
@@ -151,7 +154,7 @@ async function answer(
   const closed = new AbortController();
   response.once('close', () => closed.abort());
   const parts = partsOf(store, call === 'list', searchParams, closed.signal);
-  // The first part is read before the HTTP status is sent, so that a missing object is reported as such.
+  // Read the object's first chunk before sending the HTTP status, so that the status can still report a missing object.
   const first = await parts.next();
   if (first.done === true) return void response.end();
   response.write(first.value);

@@ -4,8 +4,8 @@ import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import { corePath, type Pod, type Service, type StatefulSet } from './stateful-set.ts';
 
 /**
- * Matches `[<pod>.]<service>.<namespace>`, which is either the part of a host name before `.svc` or a short name that DNS search domains
- * complete.
+ * Matches `[<pod>.]<service>.<namespace>`. This is either the part of a host name before `.svc`, or a short host name that relies on DNS
+ * search domains.
  */
 const SERVICE_HOST = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)$/;
 /** Matches loopback addresses. They identify no cluster, because any single-member etcd may use one in its peer URL. */
@@ -20,8 +20,8 @@ export interface Target {
 }
 
 /**
- * Decides whether a StatefulSet runs the etcd of an EtcdBackup, even while that etcd is down. It compares the pods with the backup's
- * endpoints, and with the peer URLs that the watcher last saw.
+ * Decides whether a StatefulSet runs the etcd of an EtcdBackup. This works even while etcd is down. The pods are compared with the
+ * EtcdBackup's endpoints, and with the peer URLs that the watcher service most recently reported.
  */
 export async function judgeTarget(
   target: Target,

@@ -9,8 +9,8 @@ const CLIENT_PORT = '2379';
 
 /**
  * Returns the connection settings for a StatefulSet into which another cluster's backup was restored. Users and passwords come from the
- * task's EtcdBackup, because they were restored with the data. Endpoints and certificates come from the target's own EtcdBackup. If it has
- * none, the pods' addresses and the certificates of the task's EtcdBackup are used.
+ * task's EtcdBackup, because they were restored with the data. Endpoints and certificates come from the StatefulSet's own EtcdBackup. If
+ * the StatefulSet has no EtcdBackup, its pods are addressed directly, with the certificates of the task's EtcdBackup.
  */
 export async function accessToOther(run: TaskRun, target: Target): Promise<ClusterSpec> {
   const { tls, ...source } = run.cluster();
@@ -21,7 +21,7 @@ export async function accessToOther(run: TaskRun, target: Target): Promise<Clust
   return { ...source, endpoints, ...(tls && usesTls(run, target) && { tls }) };
 }
 
-/** Returns whether the target uses TLS and has no EtcdBackup of its own to take certificates from. */
+/** Returns whether the StatefulSet to restore uses TLS, but has no EtcdBackup of its own that could provide the certificates. */
 export async function lacksCertificates(run: TaskRun, target: Target): Promise<boolean> {
   return usesTls(run, target) && (await ownCluster(run, target)) === undefined;
 }
@@ -40,8 +40,8 @@ export function usesTls(run: TaskRun, target: Target): boolean {
 }
 
 /**
- * Returns the client URLs of the pods. With TLS, the URL must have the host name that the member advertises. That name is used only if it
- * is the pod's own name, because a tenant could advertise any host.
+ * Returns the client URLs of the pods. With TLS, a URL must use the host name that the member advertises. A tenant could advertise any
+ * host, so the advertised name is used only if it belongs to the pod.
  */
 export function podEndpoints(run: TaskRun, target: Target): string[] {
   const { metadata: set, spec } = target.set;

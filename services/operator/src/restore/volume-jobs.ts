@@ -21,7 +21,8 @@ type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
 /**
- * The deadline of the Jobs of each step. A deadline also ends a Job whose pod never starts. Such a Job would otherwise keep etcd stopped.
+ * The deadline for each step's Jobs. The deadline also applies if a Job's pod never starts, which would otherwise leave etcd stopped
+ * indefinitely.
  */
 const JOB_SECONDS_MAX = {
   probe: 1_800,
@@ -36,13 +37,13 @@ const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, 
 /** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
 const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
 /**
- * How long an urgent task waits for optional Jobs. It waits `heldUpMs` for a Job that is known to be blocked, and `idleMs` at most for any
- * Job.
+ * How long an urgent task waits for optional Jobs. `heldUpMs` applies to a Job that is known to be blocked. `idleMs` is the upper limit for
+ * all Jobs.
  */
 const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
 /**
- * The time after which Kubernetes deletes a finished Job of the step `measure`. A task that is aborted before its plan exists removes no
- * Jobs, and their pods would block the deletion of the PersistentVolumeClaims.
+ * The time after which Kubernetes deletes a finished `measure` Job. This is needed because a task that is aborted during planning does not
+ * delete its Jobs. Their pods would then block the deletion of the PersistentVolumeClaims.
  */
 const MEASURE_TTL_SECONDS = 3_600;
 const REPORT_FILE = '/tmp/report';
@@ -54,7 +55,10 @@ interface Job {
 
 export type MemberReport = VolumeReport & { member: PlannedMember; node: string | undefined };
 
-/** Maps the pod of each member that gets a Job to the node on which its volumes are mounted, or to undefined if they are not mounted. */
+/**
+ * The pods of the members that need a Job. Each pod maps to the node where its volumes are mounted, or to undefined if they are not
+ * mounted.
+ */
 export type JobNodes = ReadonlyMap<string, string | undefined>;
 
 export interface JobsState {
@@ -64,7 +68,7 @@ export interface JobsState {
   reports: MemberReport[];
   /** Number of Jobs that have completed. */
   done: number;
-  /** When the last completed Job ended, or 0 if none has completed. */
+  /** The time at which a Job most recently completed, or 0 if no Job has completed. */
   doneAtMs: number;
   /** Whether the container of a Job runs. */
   isRunning: boolean;
@@ -79,7 +83,10 @@ export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
 
-/** Returns the id in the names of a task's Jobs and folders. It differs between plans, so that an earlier plan's data is never reused. */
+/**
+ * Returns the id that appears in the names of a task's Jobs and folders. The id changes when the task is planned again, so that data
+ * written for an earlier plan is never reused.
+ */
 export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
@@ -325,7 +332,7 @@ export class VolumeJobs {
       jobTimeline: timeline,
       jobRevision: revision,
       jobBumpRevision: (status.raisedRevision ?? revision) - revision,
-      // The raft term is derived from the recorded start of the step, so all members get the same term.
+      // Derive the raft term from the step's start time in the task's status, so that all members get the same term.
       jobRaftTerm: raisedTerm(Date.parse(status.stepStartedAt ?? this.#run.now())),
       jobMember: member.name,
       jobInitialCluster: initialClusterOf(this.#members),
@@ -377,13 +384,16 @@ function securityOf(
 }
 
 /**
- * How a Job mounts the PersistentVolumeClaims. With `none`, empty directories replace the claims, so the Job can run on any node. With
- * `read`, the kubelet keeps the SELinux label of the files (`makeMounts` in kubelet_pods.go). A new label would lock a running etcd out of
- * its files.
+ * How a Job mounts the PersistentVolumeClaims. With `none`, the Job mounts empty directories instead, so it can run on any node. With
+ * `read`, the kubelet leaves the files' SELinux label unchanged (`makeMounts` in kubelet_pods.go). Changing the label would lock a running
+ * etcd out of its files.
  */
 type ClaimAccess = 'none' | 'read' | 'write';
 
-/** The volumes of a Job's pod. Claims are not mounted at etcd's own paths, because those may hide files of the etcd-ops image. */
+/**
+ * The volumes of a Job's pod. The claims are mounted at different paths than in etcd's container, because a mount at etcd's paths could
+ * hide files of the etcd-ops image.
+ */
 class Mounts {
   readonly volumes: object[] = [];
   readonly mounts: object[] = [];

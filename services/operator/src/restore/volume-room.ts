@@ -1,7 +1,9 @@
 /**
- * Checks the free disk space on etcd's volumes for a restore or a replacement. The plan compares the required space with each claim's
- * capacity, but only warns, because that capacity is nominal. A task fails only if the measured free space is too small. It is measured
- * before the members stop, and again when the volumes are restored. A volume that cannot be measured does not fail the task.
+ * Checks the free disk space on etcd's volumes for a restore or a member replacement. During planning, the required space is compared with
+ * the capacity of each PersistentVolumeClaim. That capacity is only nominal, so a shortfall causes just a warning.
+ *
+ * The actual free space is measured before the members stop, and again when the volumes are restored. The task fails if the measured space
+ * is too small, but not if a volume cannot be measured.
  */
 import { WAL_FILE_BYTES } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
@@ -73,7 +75,7 @@ export async function refuseBeforeStop(
   for (const { claims, neededBytes, freeBytes, releasedBytes } of await disksOf(run, reports, database)) {
     if (freeBytes + releasedBytes >= neededBytes) continue;
     const sizes = `the new data and etcd's log need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
-    // The size of a database that the restore rewrites is known only afterwards.
+    // If the restore rewrites the database, its final size is not known in advance.
     const doubt =
       database.unpackedBytes === undefined
         ? ''
@@ -85,8 +87,9 @@ export async function refuseBeforeStop(
 }
 
 /**
- * Returns the free space that the fullest restored volume will have once etcd has started, or undefined if that is unknown.
- * @throws TaskFailure if members share a disk that is too small for all their WALs. Each Job has checked only its own member.
+ * Returns the free space that will remain on the fullest restored volume after etcd has started, or undefined if that is unknown.
+ * @throws TaskFailure if several members share a disk that is too small for all their WALs. The Jobs cannot detect this, because each Job
+ * checks only one member.
  */
 export async function roomAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
   const left = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
@@ -164,7 +167,8 @@ async function disksOf(run: TaskRun, reports: readonly MemberReport[], database:
     for (const [index, { place, content }] of directoriesOf(member.data, member.wal).entries()) {
       const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
       if (freeBytes === undefined) continue;
-      // Volumes with separate quotas may also report the same device. A disk counts as shared only if it is larger than the claim.
+      // Treat a disk as shared only if it is larger than the claim. The device id is not enough, because volumes with separate quotas may
+      // report the same device.
       const mayBeShared = totalBytes > ((await capacityOf(run, place.claim)) ?? Infinity);
       const key = mayBeShared ? `${node} ${disk}` : place.claim;
       measured.push({ key, claim: place.claim, content, atMs, freeBytes, releasedBytes });

@@ -26,7 +26,7 @@ export interface LiveAnswer {
   /** Set if some of the requested keys do not end up in the requested state. */
   failure: EtcdOpsError | undefined;
   written?: number | undefined;
-  /** The pinned state before the first write. */
+  /** The revision just before the task's first write, and the pin that keeps this revision restorable. */
   undo?: { revision: number; pin: string } | undefined;
 }
 
@@ -36,10 +36,12 @@ interface RemoteContext {
   onProgress: (progress: UndeleteProgress) => void;
 }
 
-/** A kind of task whose changes a restorer plans and then writes to the running etcd. */
+/** A type of task that changes keys in the running etcd. The restorer service plans the changes, and then writes them. */
 export interface LiveChange {
   kind: Parameters<typeof doneSubject>[0];
-  /** Asks a restorer for a plan. If `approved` is given, the restorer applies the plan with that confirmation instead. */
+  /**
+   * Asks the restorer service to plan the changes. If `approved` is given, the service instead applies the plan that `approved` identifies.
+   */
   ask: (run: TaskRun, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
@@ -82,7 +84,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   const answer = await ask(run, change, undefined);
   const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, failure } = answer;
   if (obstacle !== undefined) return await run.finish('Failed', obstacle);
-  // The new plan equals the refused one, so a change in etcd was not the cause of the refusal.
+  // The restorer service refused to apply the plan. If planning again gave the same plan, etcd has not changed, so report the refusal.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
@@ -132,8 +134,8 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
 }
 
 /**
- * Finishes the task if its result is already recorded. A restorer continues writing when the operator stops, and records the outcome in the
- * audit trail.
+ * Finishes the task if the audit trail already has its result. This can happen after the operator has stopped, because the restorer service
+ * keeps writing to etcd and then records the outcome.
  */
 async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
   const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));

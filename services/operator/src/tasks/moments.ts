@@ -11,8 +11,8 @@ const PINS_NAMED_MAX = 10;
 type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
 
 /**
- * Converts a task's point in time into the fields of a request to the restorers. Their API accepts neither pins nor time zones, so a pin is
- * converted to its timeline and revision, and a time is converted to UTC.
+ * Converts a task's point in time into request fields for the restorer service. That service accepts neither time zones nor pins (named,
+ * protected revisions). So a time is converted to UTC, and a pin to its revision and timeline number.
  */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
   if (pin !== undefined) {
@@ -47,8 +47,8 @@ export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, 
 }
 
 /**
- * Works like `planMoment`. After a data loss, the restorers refuse a request that names no timeline. This function then repeats the request
- * with the newest timeline.
+ * Works like `planMoment`. A data loss starts a new backup history (timeline), and the restorer service then refuses requests that do not
+ * specify a timeline. In that case, this function repeats the request with the newest timeline.
  */
 export async function planDespiteLoss(
   run: TaskRun,

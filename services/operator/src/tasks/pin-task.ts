@@ -3,7 +3,7 @@ import { momentFields, NOT_THE_PRESENT, planDespiteLoss, storeWaitingChanges } f
 import type { TaskRun } from './task-run.ts';
 
 interface Pin {
-  /** Distinguishes the pins of one task. */
+  /** A label that tells this pin apart from other pins that the same task creates. */
   purpose: string;
   name?: string | undefined;
   reason: string;

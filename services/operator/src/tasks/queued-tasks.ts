@@ -31,7 +31,9 @@ export async function advanceSnapshot(run: TaskRun): Promise<number | undefined>
     : await run.finish('Succeeded', `A full snapshot of revision ${full.revision} is stored.`, full);
 }
 
-/** Requests a full snapshot for a task. Repeated calls do not request another one. Returns undefined until the snapshot is uploaded. */
+/**
+ * Requests a full snapshot for a task. Repeated calls do not request a second snapshot. Returns undefined until the snapshot is uploaded.
+ */
 export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema> | undefined> {
   const job = await submitAndPoll(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
@@ -57,8 +59,8 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
   if (proofs.length === 0) throw new TaskFailure('There is no backup chain to test.');
-  // Consider only the newest timeline, because the same revision numbers mean different states on earlier timelines. The object key of a
-  // full snapshot begins with its cluster and timeline.
+  // Consider only the newest timeline (the backup history since etcd was last restored or replaced), because earlier timelines reuse
+  // revision numbers for different data. The object key of a full snapshot begins with its cluster and timeline.
   const present = dirname(proofs.at(-1)!.full ?? '');
   const revision = proofs.findLast(
     ({ full = '', verdict: own }) => own === 'ok' && dirname(full) === present,
@@ -96,8 +98,8 @@ async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | 
 }
 
 /**
- * Sends a request to the restorers, and polls the resulting job. The request's id is the task's uid, so the restorers run it only once even
- * if it is sent again. Returns the job once it has finished.
+ * Submits a job to the restorer service, and polls it. Returns the job once it has finished. The request's id is the task's uid, so a
+ * repeated request does not run the job again.
  */
 async function submitAndPoll(
   run: TaskRun,

@@ -4,7 +4,7 @@ import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 import { needWarnings, obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
 
-/** Plans or applies a `rollback` task through the restorers. `advanceLiveChange` handles the approval in between. */
+/** Asks the restorer service to plan or apply a `rollback` task. `advanceLiveChange` waits for the user's approval between the two. */
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
   async ask(run, context, approved) {
@@ -15,8 +15,8 @@ export const ROLLBACK: LiveChange = {
       ? planRollback(request, context)
       : applyRollback({ request, confirmation: approved }, context));
     const { changes, leftOut, written, undo, confirm = [] } = result;
-    // Some deletions need explicit confirmation. Each of them has a `guard` word. `confirm` lists these words, and `allowDelete` must
-    // contain all of them.
+    // Some deletions need explicit confirmation. `confirm` lists the word that confirms each such deletion (its `guard`). The user must put
+    // all of these words in `allowDelete`.
     const unconfirmed = confirm.filter((word) => allowDelete?.includes(word) !== true);
     const guarded = changes
       .filter(({ guard }) => guard !== undefined && unconfirmed.includes(guard))

@@ -49,8 +49,8 @@ const ADVANCE: Record<TaskType, Advance> = {
 };
 
 /**
- * Reconciles each EtcdTask until it has finished. A finished task without a time to live is kept, because a GitOps tool would recreate a
- * deleted task.
+ * Reconciles each EtcdTask until it has finished. A finished task is deleted only if it has a time to live, because a GitOps tool would
+ * recreate a deleted task.
  */
 export async function runTasks(
   operator: Operator,
@@ -125,8 +125,8 @@ export async function runTasks(
     work,
   });
   /**
-   * The last seen uid, approval and deletion time of each task. A task is queued only when these change or its status is lost, and not on
-   * every status update.
+   * The uid, approval and deletion time of each task, as last seen. A task is queued only when one of these values changes or the task's
+   * status is lost. Ordinary status updates do not queue it.
    */
   const seen = new Map<string, string>();
   const enqueueIfChanged = (task: EtcdTask): void => {
@@ -207,7 +207,8 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // Never mark a restore or a replacement as failed here once it has started, because its own steps must clean up first.
+  // Check whether the task has begun to restore a cluster or replace a member. Such a task must not be marked as failed here, because it
+  // has to run its cleanup steps first.
   const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!isHolding && isEtcdOpsError(error) && !error.retriable) {

@@ -17,7 +17,7 @@ import {
 import { GROUP, pathOf } from '../resources/fields.ts';
 import { withTypedZone } from './typed-zone.ts';
 
-/** The finalizer that keeps a task from being deleted while it has stopped a StatefulSet or one of its pods. */
+/** The finalizer that prevents a task from being deleted while the task is keeping a StatefulSet or one of its pods stopped. */
 export const FINALIZER = `${GROUP}/restore`;
 /**
  * The annotation that records a task's outcome in case its status is lost. Tools that restore or copy resources keep annotations, but drop
@@ -65,7 +65,10 @@ export function dueMs(task: EtcdTask): number | undefined {
   return seconds === undefined ? undefined : Date.parse(from) + seconds * 1000;
 }
 
-/** Returns the outcome in the annotation, unless the annotation was copied from a task with a different name or spec. */
+/**
+ * Returns the outcome that is recorded in the task's annotation. The annotation is ignored if it was copied from a task with a different
+ * name or spec.
+ */
 export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
   return (['Succeeded', 'Failed'] as const).find(
     (phase) => task.metadata.annotations?.[OUTCOME] === outcomeText(task, phase),
@@ -82,10 +85,10 @@ export interface TaskSurroundings {
   operator: Operator;
   /**
    * Returns the cluster spec of the task's EtcdBackup.
-   * @throws TaskWaits while the backup is missing, not accepted, or unknown to the restorers.
+   * @throws TaskWaits while the EtcdBackup is missing, not accepted, or unknown to the restorer service.
    */
   cluster: () => ClusterSpec;
-  /** The members of the backup's etcd as they were last seen; empty if they are not known. */
+  /** The etcd members that were most recently reported for the task's EtcdBackup. The list is empty if the members are unknown. */
   reportedMembers: () => EtcdFacts['members'];
   /** Whether the EtcdBackup was last reported as blocked because another cluster writes to its repository. */
   isRefusedWriter: () => boolean;
@@ -99,8 +102,9 @@ export interface TaskSurroundings {
 }
 
 /**
- * One reconciliation of a task. All state of a task is in its status. Each step is recorded before it has any effect, with a write that
- * fails if the task has changed since it was read. So after an interruption the current step may be repeated, but never an earlier step.
+ * One reconciliation of a task. All state of a task is in its status. Each step is written to the status before the step has any effect.
+ * That write fails if the task has changed since it was read. After an interruption, the current step may therefore be repeated, but never
+ * an earlier step.
  */
 export class TaskRun {
   readonly operator: Operator;
@@ -157,8 +161,8 @@ export class TaskRun {
   }
 
   /**
-   * Shows a plan and waits for its approval. Every plan gets a new id, even if an identical plan was shown before. So an old approval that
-   * remains in a manifest, or on a task whose status was lost, starts nothing.
+   * Writes a plan to the task's status, where it waits for the user's approval. Every plan gets a new id, even if it equals an earlier
+   * plan. An old approval therefore cannot start the task. Old approvals can remain in a manifest, or on a task whose status was lost.
    */
   async propose(plan: Omit<TaskPlan, 'id'>, why = ''): Promise<undefined> {
     const { namespace, name, uid, resourceVersion } = this.#task.metadata;

@@ -16,7 +16,10 @@ import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 
-/** Converts a task's spec into a request to the restorers. A few fields have other names there, such as `objectName` for `names`. */
+/**
+ * Converts a task's spec into a request to the restorer service. A few fields are named differently in the two, such as `objectName` and
+ * `names`.
+ */
 export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'from'>): UndeleteRequest {
   const { namespaces, kinds, names, registryPrefix, since, ...fields } = spec;
   return requestFields({
@@ -30,7 +33,9 @@ export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'fro
   });
 }
 
-/** Returns the reason why no plan can be applied to this etcd even with an approval, or undefined if there is no such reason. */
+/**
+ * Returns the reason why an undelete cannot be applied to this etcd, even with the user's approval. Returns undefined if it can be applied.
+ */
 export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string; live: string } }): string | undefined {
   return (
     otherCluster &&
@@ -70,7 +75,7 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
   ];
 }
 
-/** Plans or applies an `undelete` task through the restorers. `advanceLiveChange` handles the approval in between. */
+/** Asks the restorer service to plan or apply an `undelete` task. `advanceLiveChange` waits for the user's approval between the two. */
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
   async ask(run, context, approved) {

@@ -4,9 +4,9 @@ import { fetchPin } from './moments.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
 /**
- * Reconciles an `unpin` task. When keys are lost or deleted by accident, the services pin the last revision before the loss, so that
- * retention keeps it. Releasing the pin accepts the loss, and clears its alarm. A task can release only these automatic pins, which have
- * `endedBy` or `deletion`. Other pins may belong to the platform's administrators.
+ * Reconciles an `unpin` task. When keys are lost or deleted by accident, etcd-ops raises an alarm and pins the revision just before the
+ * loss, so that retention does not delete it. Removing that pin accepts the loss and clears the alarm. A task can remove only these
+ * automatic pins, which have the field `endedBy` or `deletion`. Other pins may belong to the platform's administrators.
  */
 export async function advanceUnpin(run: TaskRun): Promise<undefined> {
   const { pin } = run.task.spec.unpin!;

@@ -6,15 +6,18 @@ import { OWN_LABELS, type Operator } from '../operator.ts';
 import { ownerReference } from '../resources/fields.ts';
 import { TaskWaits, type TaskRun } from './task-run.ts';
 
-/** The retry settings for the first use of a new Role. A Role takes effect only shortly after the API server has stored it. */
+/** The retry settings for the first use of a new Role. There is a short delay between the API server storing a Role and enforcing it. */
 const RBAC_RETRY = { deadlineMs: 5_000, delayMsMax: 500 };
 
-/** The clusters whose Secret is in use. Two tasks that plan at the same time would otherwise overwrite or delete each other's Secret. */
+/**
+ * The clusters whose Secret with etcd credentials is being used by a task. Without this set, two concurrent tasks could overwrite or delete
+ * each other's Secret.
+ */
 const CLUSTERS_IN_USE = new Set<string>();
 
 /**
- * Lets the restorers write to the etcd of a task, but only while `use` runs. The restorers read the endpoints and credentials from a Secret
- * instead of from NATS. Access to NATS is therefore not enough to redirect the credentials to another host.
+ * Lets the restorer service write to a task's etcd, but only while `use` runs. The service reads etcd's endpoints and credentials from a
+ * Secret instead of from NATS. Someone with access to NATS alone therefore cannot make it send the credentials to another host.
  */
 export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<Result>): Promise<Result> {
   const { operator, task } = run;
@@ -37,7 +40,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
     const shouldRetry = (error: unknown): boolean => isEtcdOpsError(error, 'SECRET_UNREADABLE');
     return await retry(use, { ...RBAC_RETRY, shouldRetry, signal: operator.signal });
   } finally {
-    // If this fails, Kubernetes deletes the objects together with the task that owns them.
+    // If this cleanup fails, Kubernetes still deletes the Secret and the permission to read it when their owner, the task, is deleted.
     await Promise.allSettled([operator.api.delete(path), access.withdraw()]);
     CLUSTERS_IN_USE.delete(cluster.name);
   }

@@ -5,7 +5,10 @@ import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { requireVolumeRoom } from './measure-volume.ts';
 import { WRITTEN } from './needed-room.ts';
 
-/** Restores one member next to its old data, which stays untouched. It is safe to run again at any time before the step Swap. */
+/**
+ * Restores one member's data next to its old data, which stays untouched. It is safe to repeat until the step Swap moves the restored data
+ * into place.
+ */
 export async function fillVolume(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
   if (isFilled(inPlaceTarget(settings))) {
     return;
@@ -20,13 +23,14 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
       token: settings.jobClusterToken,
       raftTerm: settings.jobRaftTerm || undefined,
     };
-    // The check of encryption keys is skipped, because the approved plan already has its warnings and etcd is down during this step.
+    // Skip the check of encryption keys. etcd is down during this step, and the plan that the user approved already included that check's
+    // warnings.
     await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
     await requireVolumeRoom(inPlaceTarget(settings), WRITTEN);
   });
 }
 
-/** Does what `fillVolume` does before it writes: lists the backups, opens them with the private key, and plans the restore. */
+/** Performs only the read-only part of `fillVolume`: lists the backups, opens them with the private key, and plans the restore. */
 export async function probeBackups(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
   await using _ = await planFrom(store, settings, {}, signal);
 }

@@ -13,15 +13,18 @@ export const jobSettings = z.object({
    * data, and `remove` deletes old data.
    */
   jobStep: z.enum(['probe', 'fill', 'swap', 'join', 'discard', 'measure', 'remove']),
-  /** The id that is part of the names of this restore's folders on the volume. */
+  /** The id of this restore. It appears in the names of the folders that the restore creates on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),
   jobDataDir: z.string(),
   jobWalDir: z.string().optional(),
-  /** The file to which the Job writes its last log line, because the kubelet reports the log itself only after a failure. */
+  /**
+   * The file to which the Job copies its final log line. The file is needed because the kubelet reports a container's log only if the
+   * container fails.
+   */
   jobReportFile: z.string().optional(),
   /** The folders for `measure` and `remove`, with commas between them. */
   jobFolders: z.string().optional(),
-  /** The size of the database that a member will copy after `join`. */
+  /** The size of the database that the new member will copy from the leader after the step `join`. */
   jobDatabaseBytes: count,
   // The next two settings are for the step `join`. Both ids are hexadecimal.
   jobMemberId: text,

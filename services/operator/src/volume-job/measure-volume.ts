@@ -16,8 +16,8 @@ export class LackOfRoom extends Error {
 }
 
 /**
- * Reports the free disk space and the old data of a member, optionally only for the named folders. It writes nothing, so etcd may keep
- * running.
+ * Reports a member's free disk space and its folders of old data. `names` limits the report to those folders. Nothing is written, so etcd
+ * may keep running.
  */
 export async function measureVolume(member: InPlace, names?: readonly string[]): Promise<VolumeReport> {
   const oldData = (await findOldData(member, names)).map(({ name, paths, isNeeded }) => ({

@@ -4,12 +4,15 @@ import { join } from 'node:path';
 import { ASIDE, asideName, STAGED, type InPlace } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, findLockHolder } from '@etcd-ops/core';
 
-/** A folder that a restore or a replacement has left behind. It contains either the replaced data or the new data of an aborted restore. */
+/**
+ * A folder left behind by a restore or a member replacement. It contains either the member's previous data, or the data that an aborted
+ * restore wrote.
+ */
 interface OldData {
   name: string;
   /** The paths of the folder. A separate WAL directory has a folder with the same name. */
   paths: string[];
-  /** Whether etcd uses the folder, or an unfinished Swap step needs it. */
+  /** Whether the folder must be kept, because etcd uses it or a restore has not finished swapping the data directories. */
   isNeeded: boolean;
 }
 

@@ -16,8 +16,8 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * Retry deadline and socket timeout for each kind of Job. `fill` restores a volume while etcd is stopped, so it waits for the operator to
- * come back. `probe` only tests the access while etcd still runs, so it gives up sooner.
+ * The retry deadline and socket timeout for each kind of Job. A `fill` Job restores a volume while etcd is stopped, so it keeps retrying if
+ * the operator is unreachable. A `probe` Job only tests access to the backups while etcd still runs, so it gives up sooner.
  */
 const TIMEOUTS = {
   fill: { deadlineMs: 180_000, silenceMs: 120_000 },

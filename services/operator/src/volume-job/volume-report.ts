@@ -25,8 +25,8 @@ const reportSchema = z.object({
 export type VolumeReport = z.infer<typeof reportSchema>;
 
 /**
- * The text in a Job's last log line that reports a full volume, so that the operator does not retry the Job. The operator also searches for
- * this text in the logs of Jobs that an earlier version created.
+ * The text by which a Job's final log line reports a full volume. The operator does not retry a Job that logs this text. Jobs created by
+ * earlier versions of etcd-ops are recognized by the same text.
  */
 export const NO_ROOM = 'There is not enough room on the volume';
 

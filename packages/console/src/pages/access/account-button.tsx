@@ -7,7 +7,8 @@ import { signOut, useSession } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
 /**
- * Shows the signed-in user and the sign-out buttons. It renders nothing for a session from the link of `etcd-ops ui`, which has no user.
+ * Shows the signed-in user and the sign-out buttons. A session opened with the one-time link that `etcd-ops ui` prints has no user, so
+ * nothing is rendered in that case.
  */
 export function AccountButton(): ReactNode {
   const texts = useAccessTexts();

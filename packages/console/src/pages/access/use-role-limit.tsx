@@ -5,7 +5,7 @@ import { useSession } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
 interface RoleLimit {
-  /** Whether the user's role is missing the permission for this cluster. */
+  /** Whether the user's role is missing the requested permission for this cluster. */
   isLimited: boolean;
   /** The explanation to show beside the disabled buttons, which refer to it with `aria-describedby`. */
   note: ReactNode;

@@ -17,7 +17,10 @@ interface ListProps {
   timeline: Timeline;
 }
 
-/** Lists the full snapshots with their pins and verification results, newest first. Each row links to a restore and to its keys. */
+/**
+ * Lists the full snapshots, newest first, with their pins and verification results. Each row has links to restore the snapshot and to
+ * browse its keys.
+ */
 export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const texts = useBackupTexts();
   const pinLabel = usePinLabel(cluster, timeline);

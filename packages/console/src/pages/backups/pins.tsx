@@ -95,8 +95,8 @@ export function Pins(props: {
 }
 
 /**
- * Scrolls the pin form into view. The form is below the list of backups, and a user who arrives with a chosen point in time wants to pin
- * it.
+ * Scrolls to the form that pins a revision, which is below the list of backups. A user who opens this page with a point in time already
+ * chosen wants to pin that point in time.
  */
 function reveal(field: HTMLElement | null): void {
   field?.scrollIntoView({ block: 'nearest' });

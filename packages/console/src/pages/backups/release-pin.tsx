@@ -55,14 +55,17 @@ const useReleaseTexts = textsHook({ en: EN, zh: ZH });
 interface ReleaseProps {
   cluster: string;
   pin: { id: string; revision: number };
-  /** Names the pin or the deletion in the dialog. */
+  /** The text by which the confirmation dialog refers to the pin, or to the deletion of keys that caused the pin. */
   subject: string;
   /** The `unpin` command to show. The default command finds the backups by the cluster name. */
   command: readonly string[] | undefined;
   purpose: 'acknowledge' | 'release';
 }
 
-/** A button that releases a pin after a confirmation, like `etcd-ops unpin`. Releasing the pin of an alarm acknowledges the deletion. */
+/**
+ * A button that asks for confirmation and then removes a pin, like `etcd-ops unpin`. If a mass-deletion alarm created the pin, removing the
+ * pin also acknowledges the alarm.
+ */
 export function ReleasePin(props: ReleaseProps): ReactNode {
   const { cluster, pin, purpose } = props;
   const texts = useReleaseTexts()[purpose];

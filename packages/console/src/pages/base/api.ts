@@ -45,8 +45,8 @@ export async function* askLines<Line>(path: string, body: object): AsyncGenerato
 async function send(path: string, query: Query, body: object | undefined, method: string): Promise<Response> {
   const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   const { language } = preferences();
-  // Send Accept-Language only if the user chose another language than the browser's. A custom header stops the browser from using the
-  // responses that it preloaded.
+  // Set Accept-Language only if the user chose a language other than the browser's. Setting the header prevents the browser from reusing
+  // preloaded responses.
   const headers: HeadersInit = language === BROWSER_LANGUAGE ? {} : { 'accept-language': language };
   const answer = await fetch(`${ROOT_PATH}api/v1/${path}?${new URLSearchParams(given).toString()}`, {
     ...(body === undefined

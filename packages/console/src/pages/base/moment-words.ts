@@ -22,8 +22,8 @@ interface Context {
 }
 
 /**
- * Parses a time, a revision or a pin name as the commands do, or `before delete` (`删除前`) followed by a prefix. Times without a time zone
- * are in the user's zone.
+ * Parses a typed point in time. It accepts a time, a revision or a pin name, as the CLI does. It also accepts `before delete` (`删除前`)
+ * followed by a key prefix. Times without a time zone are read in the user's zone.
  */
 export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Context): TypedMoment {
   const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];

@@ -41,7 +41,9 @@ export interface Place {
   /** On the cluster list: the text and state to filter by. On the keys page: the search text. */
   find?: string | undefined;
   state?: string | undefined;
-  /** On the keys page: a time at which most keys were found to be missing. The page then looks for the deletion that removed them. */
+  /**
+   * On the keys page: a point in time at which most keys were missing. If this is set, the page searches for the deletion of those keys.
+   */
   lost?: string | undefined;
 }
 
@@ -102,7 +104,7 @@ function subscribe(listener: () => void): () => void {
   return () => removeEventListener('hashchange', onChange);
 }
 
-/** Returns the URL hash to render. A page with unsaved text stays until the user confirms leaving it. */
+/** Returns the URL hash to render. If the current page has unsaved text, its hash is returned until the user agrees to leave. */
 function shownHash(): string {
   return unsavedHash() ?? location.hash;
 }

@@ -1,8 +1,8 @@
 import type { QueryClient } from '@tanstack/react-query';
 
 /**
- * Refetches all queries that could not reach the server as soon as one of them succeeds. Most queries run only once, so a page would
- * otherwise stay incomplete after an outage.
+ * Tracks the queries that failed to reach the server. When one of them succeeds again, the others are refetched. Most queries run only
+ * once, so a page would otherwise stay incomplete after an outage.
  */
 export function retryTogether(queries: QueryClient, isServerResponse: (error: unknown) => boolean): void {
   const unanswered = new Set<string>();

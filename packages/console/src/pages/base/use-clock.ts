@@ -1,7 +1,10 @@
 import { useSyncExternalStore } from 'react';
 
 const SECOND_MS = 1_000;
-/** The age after which a response no longer counts as current. It allows for the polling interval and for a member that times out. */
+/**
+ * The age at which a response is considered stale. It covers the polling interval plus the time spent waiting for an unresponsive etcd
+ * member.
+ */
 const PRESENT_MS = 20_000;
 
 let nowMs = Date.now();

@@ -8,19 +8,19 @@ import { useRepeated, type Repeated } from './use-repeated.ts';
 const CACHED_MS_MAX = 5_000;
 
 export interface Present<Data> extends Repeated<Data> {
-  /** Whether the data may be stale, because the last request failed, the next one hangs, or the tab was suspended. */
+  /** Whether the data may be stale: the latest request failed, a refresh is hanging, or the browser suspended the tab. */
   isOld: boolean;
 }
 
 /**
- * Fetches data that must be current. A cached response from an earlier visit is not shown, unless refreshing it fails. In that case it is
- * returned together with the error.
+ * Fetches data that must be current. A response cached during an earlier visit is returned only if the refresh fails, and is then
+ * accompanied by the error.
  */
 export function usePresent<Data>(options: UseQueryOptions<Data> & { enabled?: boolean }): Present<Data> {
   const { enabled = true, refetchInterval } = options;
   const openedMs = useMemo(() => (enabled ? Date.now() : Infinity), [enabled]);
   const query = useRepeated(useQuery({ refetchOnWindowFocus: refetchInterval !== undefined, ...options }));
-  // Placeholder data has no timestamp, so it inherits that of the previous response.
+  // Placeholder data has no timestamp, so use the timestamp of the previous response.
   const lastMs = useRef(0);
   lastMs.current = query.dataUpdatedAt || lastMs.current;
   const dataUpdatedAt = lastMs.current;

@@ -10,8 +10,8 @@ export interface Repeated<Data> {
 }
 
 /**
- * Keeps the error of a polled query until it succeeds. TanStack Query clears the error when the next attempt begins, so a page without data
- * would alternate between the failure and "loading".
+ * Keeps a polled query's error until the query succeeds. TanStack Query clears the error at the start of each attempt. Without this hook, a
+ * page that has no data would alternate between the error and "loading".
  */
 export function useRepeated<Data>(query: UseQueryResult<Data>): Repeated<Data> {
   const { data, error, refetch, dataUpdatedAt } = query;

@@ -46,7 +46,7 @@ export function ClusterPage(props: {
   const isEtcdInDoubt = seen.isUnknown || seen.problems.some(({ severity }) => severity === 'critical');
   const report =
     data === undefined || isOld ? undefined : withDoubts(data.cluster, { etcd: isEtcdInDoubt, chain: isUnread });
-  // Show the timeline only after the problems have loaded, because they appear above it and would push it down.
+  // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
   const problems = data === undefined ? [] : problemsOf(data, seen, timeline);
   const leads = problems[0]?.severity === 'critical';
@@ -57,8 +57,8 @@ export function ClusterPage(props: {
   const lacksKey = data?.lacksKey === true;
   const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');
   const uploadProblems = problems.filter(({ id }) => UPLOAD_PROBLEMS.has(id));
-  // Check whether a listed problem already names the store as its cause. That problem shows the store's error with a command to fix it, so
-  // the error need not be repeated.
+  // Check whether a listed problem is caused by the backup store. That problem already shows the store's error and a command to fix it, so
+  // the page does not repeat the error.
   const isReported = uploadProblems.some(({ group }) => group?.store !== undefined);
   const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
@@ -126,7 +126,8 @@ function problemsOf(
       : [];
   return (
     oncePerCause([...cluster.problems, ...unreported, ...problems])
-      // Hide "first backup" if backups exist. A daemon with a new state directory reports it even when it continues existing backups.
+      // Hide the "first backup" problem if backups exist. A daemon with a new state directory reports this problem even when it is adding
+      // to existing backups.
       .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
       .toSorted(criticalFirst)
   );

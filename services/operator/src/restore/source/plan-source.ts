@@ -1,5 +1,5 @@
-// Plans a restore from `restore.source`. The operator does this itself, because the restorers know only registered clusters and would use
-// the fleet's keys.
+// Plans a restore from the repository in `restore.source`. The operator does this itself instead of asking the restorer service. That
+// service knows only registered clusters, and would decrypt with the fleet's keys.
 import {
   describeChosen,
   forecastRestore,
@@ -52,7 +52,7 @@ export async function planFromSource(run: TaskRun): Promise<PlannedState> {
   try {
     return await planListed(run, await listSource(run));
   } catch (error) {
-    // These errors get their own advice, because their usual advice refers to an EtcdBackup.
+    // Replace the usual advice for these errors, because it refers to an EtcdBackup instead of `restore.source`.
     if (isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw new TaskWaits(`${error.message}.`);
     if (!isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
     throw new TaskFailure(
@@ -92,8 +92,8 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
 }
 
 /**
- * Looks up the approved state in the source repository again, because no pin protects that state from retention. Returns undefined if the
- * EtcdStore points to a different location than in the plan, or if that location contains another cluster.
+ * Checks that the revision that the user approved is still in the source repository, where nothing protects it from retention. Returns
+ * undefined if the EtcdStore's location has changed since planning, or if that location contains a different cluster.
  */
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
@@ -105,7 +105,7 @@ export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | unde
   return await describePlan(run, { ...planned, keyEvidence: { kind: 'none' } });
 }
 
-/** Describes a plan as the restorers do. */
+/** Describes a restore plan in the same format as the restorer service does. */
 async function describePlan(run: TaskRun, planned: PlannedRestore): Promise<PlanAnswer> {
   const { signal } = run.operator;
   const forecast = await forecastRestore(planned, { signal });

@@ -45,8 +45,8 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
 }
 
 /**
- * Returns whether a namespace may read a repository. A namespace may read everything in its own EtcdStores, because it has their
- * credentials anyway. In a shared EtcdStore, it may read only the repositories that its own EtcdBackups could use.
+ * Returns whether a namespace may read a repository. A namespace may read every repository in its own EtcdStores, because it has their
+ * credentials anyway. In a shared EtcdStore, the namespace may read only the repositories that its own EtcdBackups could use.
  */
 export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
   if (store.metadata.namespace === namespace) return true;

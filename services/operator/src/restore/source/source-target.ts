@@ -1,5 +1,5 @@
-// Handles the target StatefulSet of a restore from `restore.source`. If the StatefulSet has its own EtcdBackup, that backup saves the state
-// that is replaced.
+// Handles the target StatefulSet of a restore from `restore.source`. If the StatefulSet has its own EtcdBackup, that EtcdBackup is used to
+// back up etcd's current data before the restore replaces it.
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
 import { isEtcdOpsError, placeOfObject } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
@@ -114,14 +114,17 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
     : new TaskWaits(`${brought} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
 }
 
-/** Returns whether the task backs up and pins the state that it replaces. */
+/** Returns whether the task backs up etcd's current data before replacing it, and pins that backup so that retention keeps it. */
 export function savesReplacedState(run: TaskRun): boolean {
   // If the EtcdBackup belongs to another etcd, its backups cannot contain the state that is replaced.
   if (run.status.plan?.target === 'OtherCluster') return false;
   return run.task.spec.restore!.source === undefined || !isSource(run, run.cluster());
 }
 
-/** Returns a revision that is higher than any revision that clients of the source or of the stopped etcd may have seen. */
+/**
+ * Returns the revision to which the restored data is bumped. It exceeds every revision that clients may have seen, in the source cluster or
+ * in the etcd that is being replaced.
+ */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   const state = await findApprovedState(run);
   if (state === undefined) throw new TaskFailure('The source has changed since the plan was approved.');

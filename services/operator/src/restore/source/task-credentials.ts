@@ -50,8 +50,8 @@ export async function accessWithoutBackup(run: TaskRun, target: Target): Promise
 }
 
 /**
- * Returns the endpoint of the Service that the task names. A Service is rejected if it may point to another etcd, such as production,
- * because the final check writes a key.
+ * Returns the endpoint of the Service that the task specifies. The check at the end of a restore writes a key through this endpoint. A
+ * Service is therefore rejected if it might point to another etcd, such as production.
  * @throws TaskWaits
  */
 export async function serviceEndpoint({ task }: TaskRun, target: Target): Promise<string | undefined> {
