@@ -106,13 +106,13 @@ export class MirrorLeases {
   }
 
   /**
-   * Deletes the records of expired leases. It MUST be called only after `mustCompare` is set in the checkpoint. Until then, these records
-   * are the only sign for the next mirror process that keys are missing.
+   * Deletes the records of expired leases. It MUST be called only after `mustCompare` is set in the checkpoint, which requests a resync.
+   * Until then, only these records would tell a restarted mirror that keys are missing from the target.
    */
   async forgetExpired(): Promise<void> {
     const { signal, clock } = this.#options;
     for (const source of this.#expired) {
-      // The source may have reused the ID, in which case the record belongs to the new lease.
+      // The source may have reused the lease ID. In that case the record describes the new lease, and must be kept.
       if (!this.#bySource.has(source)) await retry(() => this.#forget({ source }), { signal, clock });
       this.#expired.delete(source);
     }
@@ -156,19 +156,18 @@ export class MirrorLeases {
     return this.#grants;
   }
 
-  /** Whether keys have leases with an outdated TTL. */
+  /** Whether any keys at the target are attached to a lease with an outdated TTL, and must be moved to a new lease. */
   get mustMove(): boolean {
     return this.#regranted.size + this.#moving.size > 0;
   }
 
   /**
-   * Moves the keys of each lease whose TTL has changed to a new lease. Each step is recorded at the target first, so that another process
-   * can continue the move. It MUST be called while no transaction is in flight.
+   * Replaces each lease whose TTL has changed at the source, by moving its keys to a new lease. Each step is recorded at the target before
+   * it is taken, so that another process can continue the move. It MUST be called while no transaction is in flight.
    */
   async moveRegranted(target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';
-    // Iterate over a copy, so that leases which the source grants again during the loop are left for the next call. Their keys have not
-    // moved yet.
+    // Iterate over a copy of the map. If the source grants a lease again during this loop, that lease's keys are moved by the next call.
     for (const [source, ttlSeconds] of [...this.#regranted]) {
       await this.#replace(source, ttlSeconds);
       // Keep the entry if the source has granted the lease with yet another TTL in the meantime.
@@ -196,7 +195,7 @@ export class MirrorLeases {
     const before = lease.before!.id;
     const names = await this.#client.keysOfLease(before);
     for (let start = 0, count = MOVED_KEYS_MAX; start < names.length;) {
-      // Both leases are renewed, because an expiry during the move would delete keys.
+      // Renew both the old and the new lease. If either expired during the move, etcd would delete its keys.
       await Promise.all([this.#client.renewLease(before), this.#client.renewLease(lease.id)]);
       const found = await this.#client.read(names.slice(start, start + count));
       const writes = found
@@ -288,7 +287,7 @@ export class MirrorLeases {
   /** Stops renewing a lease whose keys are all deleted, so that it expires. */
   async #endUnused(lease: MirroredLease, now: number): Promise<void> {
     const unusedMsMax = Math.max(UNUSED_MS_MAX, lease.ttlSeconds * 2_000);
-    // A lease that is being replaced is not unused, because its keys may be attached to the other lease of the pair.
+    // A lease that is being replaced is still in use, because its keys may be attached to either the old or the new lease.
     const isUnused = (): boolean =>
       now - lease.usedMs >= unusedMsMax && lease.before === undefined && this.#bySource.get(lease.source) === lease;
     if (isUnused() && (await this.#client.countKeysOfLease(lease.id)) === 0 && isUnused()) await this.#forget(lease);

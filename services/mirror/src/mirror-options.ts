@@ -11,12 +11,12 @@ import type { RepositorySource } from './repository-source.ts';
 export interface MirrorOptions {
   /** Name of the mirror at the target. */
   name: string;
-  /** Name of the source, as in its repository and on NATS. */
+  /** The name of the source cluster, as used in its backup repository and on NATS. */
   cluster: string;
   mapping: KeyMapping;
   /** The client of the target cluster. */
   keys: EtcdKeys;
-  /** The backups of the source. Without them, states are read from the running source. */
+  /** The backups of the source. If there are none, the mirror reads the keys from the running source cluster. */
   repository: RepositorySource | undefined;
   /** The running source, for a mirror that reads neither backups nor the event stream. */
   live?: LiveSource | undefined;

@@ -109,9 +109,10 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Brings the target to an earlier or later state from the repository. Returns false if the target already has that state. If `restoreTo`
-   * is the newest state and the user has requested a promotion, it carries out the promotion instead.
-   * @throws EtcdOpsError USAGE if the mirror is paused and `restoreTo` is the newest state.
+   * Sets the target to the backed-up state that `restoreTo` selects, which may be earlier or later than the target's current state. Returns
+   * false if the target already has that state. If `restoreTo` selects the newest backup and the user has requested a promotion, the target
+   * is promoted instead.
+   * @throws EtcdOpsError USAGE if the mirror is paused and `restoreTo` selects the newest backup.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
@@ -128,8 +129,8 @@ export class Mirror implements Disposable {
     await this.#backups!.moveTo(point);
     await this.#resync.judge(this.#target.checkpointRevision);
     this.#resync.noteLostLeases();
-    // Resync if keys were lost with their lease, or changed by other clients, in the meantime. This cannot be left to the next run, which
-    // checks only later changes.
+    // Resync if a lease expired or another client changed keys in the meantime. The mirror's next run would not notice these changes,
+    // because it checks only changes made after this point.
     if (this.#resync.isDue) await this.#backups!.moveTo(point);
     return true;
   }
@@ -187,8 +188,8 @@ export class Mirror implements Disposable {
     if (orders.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
-    // Skip the check for writes by other clients once the revision of the promotion is reached, because clients may then already be writing
-    // to the target.
+    // Once the mirror has reached the revision at which the target is promoted, clients may already be writing to the target. So check for
+    // their writes only before that revision.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
@@ -198,7 +199,8 @@ export class Mirror implements Disposable {
     }
     this.#resync.noteLostLeases();
     if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
-    // Undo a half-written revision with a resync, because only a backup has the state before that revision.
+    // A large revision is written in several transactions. Rolling back a partly written revision needs a resync, because only a backup has
+    // the earlier values.
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
     const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
@@ -211,8 +213,8 @@ export class Mirror implements Disposable {
       if (end === 'changed') return 'again';
     }
     const hasMoved = await this.#states.catchUp();
-    // Finding no newer backup is progress only for a delayed mirror. For other mirrors, the source may have changes that are not backed up
-    // yet.
+    // Report progress if the target has advanced, or if the mirror is deliberately delayed. Otherwise, finding no newer backup proves
+    // nothing, because the source may have changes that are not backed up yet.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
     if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
@@ -222,8 +224,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Adds the source's current revision as an upper limit to each request to skip deletions. A time cannot be the limit here, because watch
-   * events carry no time. Returns whether any request was changed.
+   * Limits each of the user's requests to skip deletions, so that it ends at the source's current revision. The limit cannot be a time,
+   * because watch events have no timestamps. Returns whether any request was changed.
    */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
@@ -236,8 +238,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Resyncs the range. It first sets `mustCompare` in the checkpoint, because opening a backup is slow. If the mirror restarts in the
-   * meantime, the resync then still happens.
+   * Resyncs the mirrored key range with the source. Opening a backup is slow, so the mirror may restart in the meantime. `mustCompare` is
+   * therefore set in the checkpoint first, which makes a restarted mirror resync too.
    */
   async #compareAgain(position: Checkpoint): Promise<'wait' | 'again'> {
     const { version: _, writer: __, ...rest } = position;
@@ -250,7 +252,7 @@ export class Mirror implements Disposable {
     return outcome;
   }
 
-  /** Refuses a copy that would overwrite what other clients wrote. */
+  /** Throws if copying the source's keys would overwrite keys that other clients wrote to the target. */
   async #checkRange(): Promise<void> {
     const { signal, clock } = this.#options;
     if (this.#target.checkpoint === undefined) await retry(() => refuseOccupied(this.#options), { signal, clock });
@@ -268,11 +270,12 @@ export class Mirror implements Disposable {
     if (checkpoint === undefined || checkpoint.copying === true) return;
     noteReached(this.#target, this.#options.metrics);
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
-    // A watch numbers the rows of a revision differently from the event stream, so a half-written revision is written again from its start.
+    // An etcd watch numbers the changes within a revision differently than the NATS event stream does. With a watch, a partly written
+    // revision must therefore be written again from its start.
     const mustRepeat = part !== undefined && this.#options.live !== undefined;
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
-    // A changed lease mode needs a resync, except after a change to `none` while the target has no mirrored leases.
+    // Resync if the `leases` option has changed. The exception is a change to `none` while the target has no mirrored leases.
     if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#resync.isDue = true;
     const { isDue } = this.#resync;
     if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;

@@ -2,11 +2,11 @@ import { firstIndex } from '@etcd-ops/core';
 import type { SourceChange, SourceRevision } from './source-revision.ts';
 
 export interface Position {
-  /** Everything up to this revision is at the target. */
+  /** The target has all changes of the source up to this revision. */
   revision: number;
   /**
-   * If the next revision was split over several transactions, the target also has its changes with a sub-revision (`sub`) below this
-   * number. Otherwise it is 0.
+   * How much of the next revision is already written, if that revision is split over several transactions. The target has the changes whose
+   * sub-revision (`sub`) is below this number. It is 0 if no revision is partly written.
    */
   part: number;
 }
@@ -35,9 +35,9 @@ export interface PlannedTransaction {
 }
 
 /**
- * Plans the next transaction at the target, with as many whole revisions from the queue as fit. A key is never written twice in one
- * transaction, because etcd rejects that, and because a version would be missing from the target's history. Only a revision that exceeds
- * the limits is split into consecutive parts, and `position` says how much of it is done.
+ * Plans the next transaction at the target, with as many whole revisions from the queue as fit. A transaction never writes a key twice,
+ * because etcd rejects that and the target's history would miss a version of the key. A revision is split over several transactions only if
+ * it exceeds the limits by itself. `position` then says how much of that revision is written.
  * @returns undefined when the queue has nothing new.
  */
 export function planTransaction(
@@ -56,8 +56,8 @@ export function planTransaction(
       taken++;
       continue;
     }
-    // Read only one change more than the limit, which is enough to show that the revision does not fit. Reading all its changes for each
-    // part would take quadratic time.
+    // Read at most one change beyond the limit, which is enough to show that the revision does not fit. Reading the whole revision for
+    // every transaction would take quadratic time.
     const { part } = position;
     const start = firstIndex(next.changes.length, (index) => next.changes[index]!.sub >= part);
     const remaining = next.changes.slice(start, start + limits.changes + 1);

@@ -3,14 +3,14 @@ import type { SourceRevision } from './source-revision.ts';
 /** How often a progress notification is requested from the watch. */
 export const PROGRESS_MS = 1_000;
 /**
- * How many progress notifications must arrive without an event in between before the checkpoint may advance to the revision of the first
- * notification.
+ * The number of consecutive progress notifications, with no event between them, that confirm that the key range is unchanged. The
+ * checkpoint may then advance to the revision of the earliest of these notifications.
  */
 const CONFIRMING_ANSWERS = 5;
 
 /**
- * Derives from watch progress notifications the revision up to which a range is unchanged, so that an idle mirror can advance its
- * checkpoint. Before etcd 3.4.25 and 3.5.8 a notification can overtake events, so a single one proves nothing.
+ * Uses watch progress notifications to find the revision up to which a key range is unchanged, so that an idle mirror can advance its
+ * checkpoint. A single notification is not enough, because before etcd 3.4.25 and 3.5.8 a notification can arrive ahead of earlier events.
  */
 export class QuietRange {
   /** The progress notifications that have arrived since the last event. */
@@ -28,7 +28,10 @@ export class QuietRange {
     return revision > this.#confirmed;
   }
 
-  /** Records a progress notification. Returns an empty revision once the range is known to be unchanged up to that revision. */
+  /**
+   * Records a progress notification. Once the key range is known to be unchanged up to some revision, returns that revision with no
+   * changes.
+   */
   answer(head: number, nowMs: number): SourceRevision | undefined {
     // Treat notifications that arrive together as one, because they have only queued up while the watch was paused.
     if (Math.abs(nowMs - (this.#answers.at(-1)?.observedMs ?? -Infinity)) < PROGRESS_MS / 2) return undefined;

@@ -10,8 +10,8 @@ import { OrdersChanged } from './state-copier.ts';
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;
 /**
- * The longer wait that applies at the start and before a copy. At those times, the watch may have to be reopened, or the names of all keys
- * may have to be read.
+ * How long to wait for etcd to report other clients' writes when the mirror starts, and before a copy. This wait is longer, because the
+ * watch may have to be reopened, or the names of all keys may have to be read.
  */
 const PAST_WAIT_MS = 60_000;
 
@@ -77,16 +77,17 @@ export class RangeGuard implements Disposable {
   }
 
   /**
-   * Reads the checkpoint and the user's commands again. Writes by another process of the same mirror, up to its checkpoint, count as the
-   * mirror's own, so the watch restarts from there. Returns `changed` if the range must be resynced.
-   * @throws EtcdOpsError MIRROR_RANGE_CHANGED when that process found a write by another client, or the checkpoint is missing.
+   * Reloads the checkpoint and the user's commands from the target. If another process of this mirror has advanced the checkpoint, its
+   * writes are not treated as writes by other clients, and the watch restarts at the new checkpoint. Returns `changed` if the range must be
+   * resynced.
+   * @throws EtcdOpsError MIRROR_RANGE_CHANGED if the other process found a write by another client, or the checkpoint is missing.
    */
   async reload(): Promise<'equal' | 'changed'> {
     const before = this.#target.checkpointRevision;
     const head = await this.#target.load();
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
     if (checkpoint === undefined && before > 0) throw checkpointGone();
-    // If this process finds one of its own older checkpoints, the target was restored.
+    // If the target has a checkpoint that this process has already replaced, the target was restored from a backup.
     const isKnown = checkpointRevision === before || (isOwn && checkpointRevision > before);
     if (checkpoint === undefined || isKnown) return 'equal';
     this.#isTakenOver = true;
@@ -106,7 +107,10 @@ export class RangeGuard implements Disposable {
     return isTakenOver;
   }
 
-  /** Checks for writes by other clients up to the mirror's last transaction, so that a lagging watch cannot hide them. */
+  /**
+   * Checks for writes by other clients. It waits for the watch to reach the mirror's latest transaction, so that a lagging watch cannot
+   * hide such writes.
+   */
   async judge({ isDue = false } = {}): Promise<'equal' | 'changed'> {
     return await this.judgeUpTo(this.#target.othersRevision, { isDue });
   }
@@ -119,8 +123,8 @@ export class RangeGuard implements Disposable {
    */
   async judgeUpTo(revision: number, { isPatient = false, isDue = false } = {}): Promise<'equal' | 'changed'> {
     const { foreignWrites, logger, metrics } = this.#options;
-    // Skip the check during a replacement, a repair or a copy. An interrupted copy leaves transactions with an unknown outcome, and the
-    // next copy starts a new watch.
+    // Skip the check while the range is being overwritten by `--replace`, a repair or a copy. After an interrupted copy, it is unknown
+    // which of the mirror's transactions succeeded. The next copy starts a new watch.
     if (this.#isReplacing || isRepairOrdered(this.#target) || this.#target.checkpoint?.copying === true) return 'equal';
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];

@@ -25,8 +25,8 @@ export interface CopiedOnto {
 }
 
 /**
- * Refuses a target that may be the source cluster itself. This check is for mirrors that cannot query the running source. A copy onto the
- * source would delete the keys written since the backup, or would mirror its own writes again and again.
+ * Refuses a target that may be the source cluster itself. This check is for mirrors that cannot query the running source. Copying a backup
+ * onto the source would delete the keys written since that backup, or make the mirror copy its own writes endlessly.
  * @throws EtcdOpsError MIRROR_ONTO_SOURCE
  */
 export async function refuseSource(state: SourceState, opened: ReadableState, onto: CopiedOnto): Promise<void> {
@@ -34,7 +34,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   const key = checkpointKey(name);
   const checkpoint = await unlessDenied(() => opened.get(key));
   if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw selfMirrorError(mapping);
-  // Skip the check if the target has a checkpoint, because the first copy has then already passed it.
+  // Skip the check if the target has a checkpoint, because the check already passed before the initial copy.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Nothing was copied, because a copy onto the source would delete the keys written since the backup`,
@@ -43,9 +43,9 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
 }
 
 /**
- * Returns whether the target may be the cluster from which a state was read. Cluster IDs are not reliable for this: clusters that were
- * started with the same flags have the same ID, and a restored cluster has a new one. Instead, it compares create revisions, which match
- * only if the clusters share a history.
+ * Returns whether the target may be the source cluster. It compares the create revisions of keys, which match only if the two clusters
+ * share a history. Cluster IDs are not reliable for this, because clusters started with the same flags have the same ID, and a restore
+ * changes the ID.
  */
 async function mayBeSource(
   { clusterId, revision }: SourceState,
@@ -64,8 +64,7 @@ async function mayBeSource(
     if (answer[0]?.createRevision === targetKey.createRevision) equal++;
   }
   if (compared === 0) return found.length > 0 && target.clusterId.toString(16) === clusterId;
-  // Half of the keys are enough for a match. If the source was restored to an earlier revision, the keys created after that revision
-  // differ.
+  // Require only half of the keys to match. If the source was restored to an earlier revision, the keys created after that revision differ.
   return equal * 2 >= compared;
 }
 

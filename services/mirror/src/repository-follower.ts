@@ -15,8 +15,8 @@ import type { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged } from './state-copier.ts';
 
 /**
- * The maximum total size of deltas that are replayed revision by revision. Above this size, the mirror writes only the difference between
- * the two states, which is faster than writing millions of old key versions.
+ * The maximum total size of deltas that are replayed revision by revision. Above this size, the mirror compares the target with the backup
+ * and writes only the differences. That is faster than writing millions of old key versions.
  */
 const REPLAY_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -39,9 +39,11 @@ interface Changes {
 }
 
 /**
- * Advances a mirror's target from the source's backups: it replays deltas where it can, and otherwise copies the difference to a backed-up
- * state. A *skip* is a change that the user told the mirror to leave out, which a replay can filter and a copy cannot. A *timeline* is a
- * history of the source without forks; a restore begins a new one.
+ * Updates a mirror's target from the source's backups. Where possible, it replays the deltas. Otherwise it copies the keys that differ
+ * between a backup and the target.
+ *
+ * A *skip* is a change that the user told the mirror to leave out. Only a replay can leave changes out. A *timeline* is one continuous
+ * history of the source's revisions. Restoring the source begins a new timeline.
  */
 export class RepositoryFollower {
   readonly #options: RepositoryFollowerOptions;
@@ -78,8 +80,8 @@ export class RepositoryFollower {
       const { timeline, revision } = point.plan;
       if (timeline < checkpoint.source.timeline) return false;
       if (timeline === checkpoint.source.timeline && revision <= checkpoint.revision) {
-        // Report the target as current only for a delayed mirror. Any other mirror reads backups only because the event stream is
-        // unavailable, so the source may have newer changes.
+        // Report the target as up to date only if the mirror is deliberately delayed. A mirror without a delay reads backups only when the
+        // event stream is unavailable, so the source may have newer changes.
         if (delayMs > 0) metrics.reached(clock.now() - delayMs);
         return false;
       }
@@ -119,7 +121,7 @@ export class RepositoryFollower {
       if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
       return await this.#copy(point, 'deltas-too-large');
     }
-    // A copy would include the changes that must be skipped, so it stops just before the first of them.
+    // A copy cannot leave out the changes that the user asked to skip. So copy only the state just before the earliest of those changes.
     const before = await this.#beforeFirstSkip(point);
     const rest = before && changesAfter(before.plan.revision);
     await this.#copy(rest === undefined ? point : before!, 'deltas-missing');
@@ -127,8 +129,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Before a switch to a new timeline, replays the old timeline up to the last change that must be skipped. The new timeline may contain
-   * those changes, and a copy of it could not leave them out.
+   * Prepares for a switch to a new timeline (the source's history after a restore). It replays the old timeline until all changes that the
+   * user asked to skip are passed. The new timeline may contain those changes too, and copying from it could not leave them out.
    */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
     const { checkpoint, orders } = this.#target;
@@ -152,8 +154,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Returns the state of the source with which the target is compared to find the skipped changes. Returns undefined for a repair and for a
-   * return to an earlier state, because both make the target exactly equal to the source.
+   * Returns the source state to compare the target with, in order to find the changes that the user had the mirror skip. Returns undefined
+   * for a repair or a rollback to an earlier state, because both make the target exactly equal to the source.
    */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
@@ -175,8 +177,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Returns the state of the source just before the first change that must still be skipped, if that change is at or before the given
-   * revision.
+   * Finds the earliest pending change that the user asked to skip, up to the given revision. If there is one, returns the source's state
+   * just before that change.
    */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
@@ -222,7 +224,10 @@ export class RepositoryFollower {
     }
   }
 
-  /** Returns whether some changes after the checkpoint must be skipped. Only a replay can skip them, because a copy would include them. */
+  /**
+   * Returns whether the user asked to skip any changes after the checkpoint. Skipping requires replaying deltas, because a copy would
+   * include those changes.
+   */
   #hasSkips(checkpoint: Checkpoint): boolean {
     return skipsOn(checkpoint.source.timeline, this.#target.orders).some((skip) => liesAhead(skip, checkpoint));
   }

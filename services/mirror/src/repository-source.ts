@@ -43,7 +43,10 @@ export interface ReplayOptions {
   from: number;
   to: number;
   mapping: KeyMapping;
-  /** The mirror's target. Changes that contain the target's checkpoint come from backups of the target itself, and are rejected. */
+  /**
+   * The mirror's target. If a replayed change contains the target's own checkpoint, the backups belong to the target itself, and the replay
+   * is rejected.
+   */
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
   signal: AbortSignal;
 }
@@ -80,14 +83,18 @@ export class RepositorySource {
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
   }
 
-  /** Returns the deltas from `revision` to `to` on the timeline of the given state, or undefined if some deltas are missing. */
+  /**
+   * Returns the deltas from `revision` to `to`, in the backup history (timeline) of the given state. Returns undefined if some deltas are
+   * missing.
+   */
   deltasFrom(revision: number, to: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
     const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline);
     return chooseDeltas(timeline?.deltas ?? [], revision, to);
   }
 
   /**
-   * Returns the last revision that the deltas after `revision` reach without a gap. The result is at most the revision of the given state.
+   * Follows the deltas from `revision` until the first gap, and returns the revision reached. The result never exceeds the revision of the
+   * given state.
    */
   deltasEnd(revision: number, { plan, inventory }: SourcePoint): number {
     const { deltas = [] } = inventory.timelines.find((one) => one.timeline === plan.timeline) ?? {};

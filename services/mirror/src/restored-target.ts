@@ -14,8 +14,8 @@ const ID_DIGITS = 16;
 const DELETIONS_MAX = 100;
 
 /**
- * Returns the keys that a restore adds so that a mirror can continue from the restored state. These are a checkpoint and one record for
- * each lease. Restored leases keep their IDs. Every member gets the same keys.
+ * Returns the keys that a restore adds so that the restored cluster can serve as a mirror's target. These are the mirror's checkpoint and
+ * one record for each lease. Restored leases keep their IDs. Every member gets the same keys.
  */
 export function keysForMirror(
   { name, cluster, plan }: { name: string; cluster: string; plan: RestorePlan },
@@ -42,8 +42,8 @@ export function keysForMirror(
 }
 
 /**
- * Loads the checkpoint and the user's commands, and returns the target's revision. If the target was restored from a backup, it first
- * deletes the mirror records that came with that backup. Such records exist if the source was once the target of a mirror.
+ * Loads the checkpoint and the user's commands, and returns the target's revision. A target that was restored from a backup of the source
+ * may contain another mirror's records, if the source was once a mirror target itself. Those records are deleted first.
  */
 export async function loadTarget(target: MirrorTarget, keys: EtcdKeys): Promise<number> {
   const head = await target.load();

@@ -65,7 +65,7 @@ export class RevisionWriter {
     if (revisions.length === 0) return;
     for (const given of revisions) {
       const revision = { ...withLastChanges(withoutSkipped(given, this.#options)), arrivedMs };
-      // Of many revisions without mirrored keys, only the last one matters.
+      // Of consecutive revisions that change no mirrored key, only the newest needs to stay in the queue.
       if (revision.changes.length === 0 && this.#queue.at(-1)?.changes.length === 0) this.#queue.pop();
       this.#queue.push(revision);
       this.#bytes += bytesOf(revision);
@@ -95,7 +95,8 @@ export class RevisionWriter {
    */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
     const { target, leases, clock, ttlOf, onPlanned, onWritten } = this.#options;
-    // First move the keys of leases whose TTL has changed. The event with the new TTL is not read again once the checkpoint has passed it.
+    // Before writing, replace the leases whose TTL has changed. Once the checkpoint has advanced, the event with the new TTL is never read
+    // again.
     while (leases.mustMove) if ((await leases.moveRegranted(target)) === 'changed') return 'changed';
     const checkpoint = target.checkpoint!;
     const { revision, part = 0 } = checkpoint;
@@ -105,8 +106,8 @@ export class RevisionWriter {
       return 'idle';
     }
     if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
-    // If a lease has expired, first set `mustCompare` in the checkpoint. The lease's record is the only other sign that keys are missing,
-    // and the next use of the lease replaces that record.
+    // If a lease has expired, request a resync by setting `mustCompare` in the checkpoint. Until then, only the lease's record shows that
+    // keys are missing, and that record is overwritten the next time the lease is used.
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }

@@ -4,9 +4,9 @@ import { comparePages, type Difference } from '@etcd-ops/etcd-client/mirror-reco
 type Comparison = Pick<Parameters<typeof comparePages>[0], 'moment' | 'keys' | 'mapping' | 'signal'>;
 
 /**
- * Remembers the keys in which a mirror's target differs on purpose, because the user skipped changes such as an accidental deletion. `find`
- * collects them by comparing the target with the source state at the checkpoint. `without` then filters them out of a later resync, unless
- * the source has changed them since.
+ * Remembers the keys that differ between source and target on purpose, because the user skipped changes such as an accidental deletion.
+ * `find` collects these keys by comparing the target with the source at the checkpoint's revision. `without` excludes them from a later
+ * resync, unless the source has changed them again.
  */
 export class SkippedChanges {
   /** Maps each key to a digest of its value at the source, or to '' if the source did not have the key. */

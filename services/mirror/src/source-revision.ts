@@ -22,8 +22,8 @@ export interface SourceRevision {
 }
 
 /**
- * The offset of the sub revision's lower half in a revision key. The sub revision follows the main revision (8 bytes) and a separator, and
- * its upper half is never used.
+ * The offset of the sub revision's low four bytes in a bbolt revision key. The key consists of the main revision (8 bytes), a separator and
+ * the sub revision, whose high four bytes are never used.
  */
 const SUB_OFFSET = 13;
 const REVISION_KEY_BYTES = 17;
@@ -43,8 +43,8 @@ export class RevisionReader {
   }
 
   /**
-   * Adds rows, and returns the revisions that are now complete, which are all except the last. The bytes that are kept are copied from the
-   * block.
+   * Adds a block of rows (key versions), and returns the revisions that are complete. The newest revision is held back, because it may
+   * continue in the next block. The reader copies any bytes that it keeps.
    * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the source is the target itself.
    */
   add(block: RowBlock, first: number, end: number, observedMs: number): SourceRevision[] {

@@ -10,7 +10,7 @@ import type { Logger } from '@etcd-ops/service-kit';
 const BOUND_TO_KEY = /^k8s:enc:(aesgcm|kms:v[12]):/;
 const OF_KUBERNETES = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
 const HEAD_BYTES = 16;
-/** The check before the first copy stops after this many keys if none of them is a Kubernetes object. */
+/** Before the initial copy, the source's keys are checked. That check stops after this many keys if it has found no Kubernetes object. */
 const OTHER_KEYS_MAX = 1_000;
 
 /** Warns if a mirror's prefix matches no key, or if `--to-prefix` would make values that Kubernetes encrypted unreadable. */

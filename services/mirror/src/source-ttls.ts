@@ -3,14 +3,14 @@ import type { ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 
 /**
- * How long changes wait for the watcher to publish the TTL of a new lease. If the TTL arrives later, the keys are then moved to a lease
- * with that TTL.
+ * How long a change to a leased key waits for the watcher service to publish the lease's TTL. If the TTL arrives after this wait, the keys
+ * are moved to a new lease with the correct TTL.
  */
 const TTL_WAIT_MS = 500;
 const TTL_POLL_MS = 5;
 /**
- * The maximum number of cached TTLs. This many take about 100 MB, and are more than the deltas of one replay contain. Beyond the limit, the
- * oldest entries are dropped.
+ * The maximum number of cached TTLs. A full cache takes about 100 MB, and holds more leases than a single replay of deltas can contain.
+ * Beyond the limit, the oldest entries are dropped.
  */
 const TTLS_MAX = 1_000_000;
 

@@ -47,11 +47,11 @@ export interface StateCopierOptions {
   /** The user has confirmed that source and target are different clusters. */
   isOtherCluster: boolean;
   signal: AbortSignal;
-  /** Called just before the first write, which can be minutes after the last check of the target. Throws to refuse the copy. */
+  /** Called just before the copy starts writing, which can be minutes after the target was checked. It throws to refuse the copy. */
   beforeBegin: (state: ReadableState) => Promise<void>;
   /** Called before each transaction. */
   onPlanned?: ((differences: readonly Difference[]) => void) | undefined;
-  /** Called when no transaction of an earlier process can succeed any more. */
+  /** Called once the copy has begun, after which no pending transaction of an earlier mirror process can succeed. */
   onBegun: () => void;
 }
 
@@ -106,7 +106,7 @@ export class StateCopier {
       write: async (batch) => await this.#write(batch, opened, pace),
     });
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
-    // The keys of leases that expired during the copy are missing again, so another resync is due.
+    // If leases expired during the copy, etcd has deleted their keys at the target, so another resync is needed.
     const last: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
     if ((await target.advance([], last)) !== 'done') throw new OrdersChanged();
     return written;
@@ -118,7 +118,10 @@ export class StateCopier {
     return await SkippedChanges.find({ moment, keys, mapping, signal });
   }
 
-  /** Refuses a source whose cluster id has changed within one timeline, which means that the repository now holds another cluster. */
+  /**
+   * Refuses a source whose cluster id has changed without a restore starting a new timeline (backup history). Such a change means that the
+   * repository now holds another cluster.
+   */
   #refuseOtherCluster({ timeline, clusterId }: SourceState): void {
     const source = this.#options.target.checkpoint?.source;
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
@@ -136,8 +139,8 @@ export class StateCopier {
   }
 
   /**
-   * Returns whether the target is at a different state than the given one. If the state is the same, the lease TTLs must not be updated
-   * from its backup, which may be missing a TTL that the mirror learned later.
+   * Returns whether the target's checkpoint differs from the given source state. If the two are equal, lease TTLs must not be reloaded from
+   * the backup, because the backup may be missing a TTL that the mirror learned later.
    */
   #isAtOtherState({ timeline, revision }: SourceState): boolean {
     const known = this.#options.target.checkpoint;
@@ -146,8 +149,8 @@ export class StateCopier {
   }
 
   /**
-   * Updates the lease TTLs from the opened state, because the source may have reused an id with another TTL in changes that are not
-   * replayed.
+   * Reloads the lease TTLs from the state that is being copied. A copy skips the intermediate changes, in which the source may have reused
+   * a lease id with a different TTL.
    */
   async #renewTtls(opened: ReadableState): Promise<void> {
     const { leases, target } = this.#options;

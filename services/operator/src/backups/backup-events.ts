@@ -8,8 +8,8 @@ const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 
 
 /**
  * Returns the Kubernetes Events for a status update of an EtcdBackup. There is one Event for each change of the conditions Ready and
- * Proven, and a warning for each new problem. A replica that has just become the leader has no list of the earlier problems, so it searches
- * the text of the old status for them.
+ * Proven, and a warning for each new problem. A newly elected leader has no list of the problems that were already reported, so it looks
+ * for them in the text of the previous status.
  */
 export function backupEvents(
   {

@@ -27,11 +27,11 @@ import { findRepair } from './running-repair.ts';
  */
 const POLL_MS_MIN = 1_000;
 const POLL_MS_EACH = 10;
-/** Statuses are left unchanged while the restorers are unreachable for less than this time, for example during an upgrade. */
+/** How long the restorer service may be unreachable, for example during an upgrade, before the statuses report the outage. */
 const SILENCE_MS_MAX = 30_000;
 /**
- * Maximum age of a cached listing of the store. The listing gives the restorable range of revisions, whose start moves as retention deletes
- * backups.
+ * Maximum age of a cached listing of the backup store. The listing gives the range of restorable revisions, and becomes outdated as
+ * retention deletes old backups.
  */
 const LIST_AGE_MS_MAX = 10 * 60_000;
 /**
@@ -40,7 +40,9 @@ const LIST_AGE_MS_MAX = 10 * 60_000;
  */
 const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
-/** An unchanged status is written again every minute to show that it is current. The whole fleet makes at most one such write a second. */
+/**
+ * An unchanged status is rewritten every minute to show that it is current. These rewrites are limited to one per second across the fleet.
+ */
 const CONFIRM_MS_MIN = 60_000;
 const CONFIRM_MS_EACH = 1_000;
 
@@ -49,8 +51,8 @@ interface Observed {
   line: ClusterReport;
   storedUntilMs?: number | undefined;
   /**
-   * The last listing of the store. `mark` is the listing's cache key, which changes whenever the spec, the last full snapshot or the
-   * timeline changes.
+   * The most recent listing of the backup store. `mark` is its cache key, which changes with the spec, with each new full snapshot, and
+   * with each new backup history (timeline).
    */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The cache key of the listing that is queued, running or being retried. */
@@ -205,7 +207,7 @@ export class BackupObserver {
     const status = backupStatus(backup, facts, nowMs);
     const { observedAt = '', ...before } = backup.status ?? {};
     const isRecent = nowMs - Date.parse(observedAt) < Math.max(CONFIRM_MS_MIN, this.#observed.size * CONFIRM_MS_EACH);
-    // A replica that has just become the leader may still be waiting for its first listing.
+    // A newly elected leader may still be waiting for its first listing of the backup store.
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
     return isListAwaited || (isRecent && isDeepStrictEqual(status, before))
       ? undefined
@@ -240,8 +242,9 @@ export class BackupObserver {
   }
 
   /**
-   * Requests a test restore after each full snapshot, until a test restore has verified some revision. The scheduled test restore may be up
-   * to a day away. One request is not always enough, because the first full snapshot has nothing to be compared with.
+   * Requests a test restore after each full snapshot, until a test restore has verified at least one revision. This avoids waiting up to a
+   * day for the scheduled test restore. One request is not always enough, because there is no earlier backup to compare the first full
+   * snapshot with.
    */
   #askForFirstProof({ spec }: EtcdBackup, observed: Observed): void {
     const { cluster, last, proven } = observed.line;

@@ -19,8 +19,8 @@ import { openUnregisteredStore } from './unregistered-store.ts';
 
 const CONCURRENCY_MAX = 8;
 /**
- * The minimum time between two reconciliations of an unchanged EtcdBackup. They are needed because Secrets are not watched. A large fleet
- * reconciles three EtcdBackups per second.
+ * The minimum time between two reconciliations of an unchanged EtcdBackup. Periodic reconciliation is needed because the operator does not
+ * watch Secrets. In a large fleet, it reconciles three EtcdBackups per second.
  */
 const RESYNC_MS_MIN = 30_000;
 const RESYNC_MS_PER_BACKUP = 333;
@@ -86,8 +86,8 @@ export class BackupRegistrar {
         }
       }
     });
-    // Also follow the cluster specs in NATS. That finds EtcdBackups that were deleted while no replica was the leader, and specs that a
-    // command has changed.
+    // Also watch the cluster specs in NATS. This detects EtcdBackups that were deleted while the operator had no leader, and specs that
+    // were changed with an `etcd-ops` command.
     const unsubscribe = context.clusters.subscribe(({ kind, spec }) => {
       const name = backupOfCluster(spec);
       if (name !== undefined && (kind !== 'added' || backups.get(name) === undefined)) queue.add(keyOf(name));
@@ -254,9 +254,9 @@ export class BackupRegistrar {
   }
 
   /**
-   * Removes the cluster from the fleet. An uploader then uploads the last changes and removes the event stream. If the EtcdBackup is
-   * created again, it continues its repository. With `delete`, the repository is also released, so that a fenced daemon or fleet can take
-   * it over. With `suspend`, it is not released.
+   * Removes the cluster from the fleet. The uploader service then uploads the remaining changes, and removes the event stream. If the
+   * EtcdBackup is created again, its backups continue in the same repository. With `delete`, this fleet also gives up the repository, so
+   * that another daemon or fleet can take it over. With `suspend`, this fleet keeps the repository.
    */
   async #unregister(name: string, how: 'delete' | 'suspend'): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
@@ -269,8 +269,8 @@ export class BackupRegistrar {
 }
 
 /**
- * Refuses a changed store location unless an annotation confirms the change. After such a change, tasks and retention no longer find the
- * existing backups.
+ * Refuses a change of the backup store's location unless an annotation confirms it. Confirmation is required because tasks and retention
+ * will not find the backups at the previous location.
  * @throws ConditionError
  */
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {

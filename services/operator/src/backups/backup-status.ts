@@ -63,8 +63,8 @@ function proofOf(line: ClusterReport | undefined): Finding {
 }
 
 /**
- * Takes the restorable range from a listing of the repository. The last uploaded revision is not used, because it may come after a gap. The
- * revisions after a gap need a new full snapshot, which may not have been reported yet.
+ * Takes the restorable range from a listing of the repository. The most recently uploaded revision is not used, because it may follow a gap
+ * in the backups. Revisions after a gap become restorable only with a new full snapshot, which may not have been reported yet.
  */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;

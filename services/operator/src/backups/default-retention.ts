@@ -12,7 +12,8 @@ interface Known {
 
 /**
  * Applies the retention policy of `preset=recommended` to a spec that has no policy. This happens only if the repository is new or already
- * uses the recommended policy. The repository must be checked, because even a newly created EtcdBackup may continue old backups.
+ * uses the recommended policy. The repository must be checked, because even a new EtcdBackup may point to a repository with existing
+ * backups.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withRecommendedRetention(spec: ClusterSpec, known: Known): Promise<ClusterSpec> {

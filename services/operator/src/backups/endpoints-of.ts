@@ -12,8 +12,8 @@ export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace
 const IN_CLUSTER = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
 const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
 /**
- * The largest number of DNS labels in a host name that a pod's search domains can complete to the name of a Service. The longest form is
- * `<port>.<protocol>.<service>.<namespace>` ("Kubernetes DNS-Based Service Discovery", 1.1.0).
+ * The maximum number of DNS labels in a short host name that may refer to a Service. A pod's DNS search domains complete such names. The
+ * longest form is `<port>.<protocol>.<service>.<namespace>` ("Kubernetes DNS-Based Service Discovery", 1.1.0).
  */
 const COMPLETED_LABELS_MAX = 4;
 

@@ -68,9 +68,9 @@ interface Judgement {
 }
 
 /**
- * Derives an EtcdBackup's conditions Ready (backups are current) and Healthy (there is no problem at all), and its warnings. It does no
- * I/O. The input is what `etcd-ops status` shows: a list of problems, and health checks (invariants) such as `chain`, each of which is
- * true, false or unknown.
+ * Derives an EtcdBackup's warnings and two conditions. Ready means that the backups are current, and Healthy means that there is no problem
+ * at all. The input is what `etcd-ops status` shows: a list of problems, and health checks (`invariants`). Each check is true, false or
+ * unknown. This function does no I/O.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
   const { line, listed, repair, operatorNamespace } = facts;
@@ -148,7 +148,7 @@ function verdictOf(
   invariants: Invariants,
 ): Omit<Finding, 'message'> {
   const ofState = state === 'fine' ? 'Current' : reasonOf(state);
-  // If capture has stopped, the backups are not current, even if the state of the members is unknown.
+  // If etcd's changes are no longer being captured, the backups are not current, even if the state of the members is unknown.
   const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[state];
   if (status !== 'True') {
     return { status, reason: ofState };
@@ -192,7 +192,8 @@ function missingEvidence(
       message: 'The store contains no full snapshot for this EtcdBackup.',
     };
   }
-  // Whether a new timeline began with a data loss is known only after that timeline has been read from the store.
+  // A new backup history (timeline) may have been caused by a data loss. That is known only after the new timeline has been read from the
+  // store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread ? starting('The history of etcd has changed, and is being compared with the backups.') : undefined;
 }
