@@ -114,8 +114,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the timeline that the running cluster is on, according to the watcher. Returns undefined for a cluster that is behind its
-   * backups, such as a restored copy.
+   * Returns the backup history (timeline) that the running cluster is continuing, according to the watcher service. Returns undefined if
+   * the cluster is behind its backups, as a restored copy would be.
    */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
     const { clusters } = await this.#options.lines.read();
@@ -162,8 +162,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the writer of snapshot files. A console has one only if it runs on the same host as a daemon. In a fleet, the restorers write
-   * those files.
+   * Returns the object that writes snapshot files. It exists only if the console runs on the same host as a daemon. In a fleet, the
+   * restorer service writes snapshot files instead.
    */
   #snapshots(): NearbyClusters['snapshots'] {
     if (this.#options.nearby === undefined) throw new HttpProblem('FILE_OF_RESTORER');
@@ -180,7 +180,10 @@ export class RemoteReads implements Reads {
     return (await unpack(await this.#packed(request))) as Answer;
   }
 
-  /** Sends a read to the restorer that has the point in time open, or otherwise to any restorer. */
+  /**
+   * Sends a read request to the restorer replica that has already opened this point in time. If there is none, any replica gets the
+   * request.
+   */
   async #packed(request: ViewRequest): Promise<Buffer> {
     const known = this.#readers.get(request.cluster);
     if (known !== undefined) {
@@ -195,7 +198,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Sends a read to one restorer, and retries once if the last page is lost. A restorer discards a response after sending its last page.
+   * Sends a read request to one restorer replica. If the final page of the response is lost, the whole request is retried once, because the
+   * replica discards a response after sending its final page.
    */
   async #askAt(endpoint: string, request: ViewRequest): Promise<Buffer> {
     let hasBegun = false;

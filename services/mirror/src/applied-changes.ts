@@ -26,9 +26,9 @@ export function withoutSkipped(
 }
 
 /**
- * Keeps only the last change of each key. One transaction of the source can both delete and put a key, because etcd's check for duplicates
- * (`checkIntervals`) misses a range deletion that extends to the end of the key space. The target would reject the same changes if they
- * were sent key by key.
+ * Keeps only the final change of each key in a revision. A source transaction can both delete and put a key, because etcd's duplicate check
+ * (`checkIntervals`) misses range deletions that extend to the end of the key space. The mirror sends changes key by key, so the target
+ * would reject such a pair as a duplicate.
  */
 export function withLastChanges(revision: SourceRevision): SourceRevision {
   const { changes } = revision;

@@ -87,7 +87,7 @@ async function refuseData({ keys, mapping }: ClaimOptions): Promise<void> {
   }
 }
 
-/** @throws EtcdOpsError MIRROR_RANGE_OCCUPIED when the checkpoint is that of another mirror with the same name. */
+/** @throws EtcdOpsError MIRROR_RANGE_OCCUPIED if the checkpoint belongs to a different mirror that uses the same name. */
 export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cluster, mapping }: ClaimOptions): void {
   const known = new KeyMapping(prefix, toPrefix);
   if (known.equals(mapping) && source.cluster === cluster) return;

@@ -3,8 +3,8 @@ import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
 
 /**
- * The maximum number of attempts to copy the source. An attempt fails if the source compacts the revision that is being read, and the next
- * attempt then reads a newer revision. It compares the keys that were already copied, and does not write them again.
+ * The maximum number of attempts to copy the source. An attempt fails if the source compacts the revision that is being read. The next
+ * attempt reads a newer revision, and skips the keys that are already equal at the target.
  */
 const COPIES_MAX = 5;
 

@@ -27,8 +27,9 @@ export class ComparisonNeed {
   }
 
   /**
-   * Returns whether a promotion has waited long enough for the resync. It is called repeatedly during the wait. The wait is limited
-   * because, if the source is lost, its backups may never reach the revision that the mirror has already read from the event stream.
+   * Returns whether a promotion (the failover to the target) has waited long enough for the resync. It is called repeatedly during the
+   * wait. The resync needs backups up to the mirror's current revision. If the source is lost, those backups may never arrive, so the wait
+   * is limited.
    */
   isOverdue(nowMs: number): boolean {
     this.#awaitedMs ??= nowMs;

@@ -4,7 +4,10 @@ import { monotonicMs, type Clock } from '@etcd-ops/core';
 const AT_ONCE_MAX = 4;
 /** How long the copy stays throttled after another client has written to the target. */
 const SHARED_MS = 5_000;
-/** Maximum pause between transactions. A longer response time is mostly network latency, during which etcd is idle anyway. */
+/**
+ * The maximum pause between transactions. The pause depends on etcd's response time. Response times above this limit are mostly network
+ * latency, during which etcd is idle anyway.
+ */
 const PAUSE_MS_MAX = 20;
 
 /**
@@ -13,7 +16,7 @@ const PAUSE_MS_MAX = 20;
  */
 export class CopyPace {
   readonly #clock: Pick<Clock, 'now'>;
-  /** The expected revision of the target once the mirror's transactions so far are done, if no other client has written. */
+  /** The revision that the target should have after all transactions sent so far, provided that no other client has written. */
   #expected: number;
   #sharedUntilMs = -Infinity;
 

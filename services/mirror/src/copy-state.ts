@@ -44,7 +44,8 @@ export async function writeDifferences(
     }
     if (batch.length > 0 && failure === undefined) await start(batch);
   } finally {
-    // Wait for the running writes even after a failed read. Otherwise one of them could arrive late, and overwrite a key of the next copy.
+    // Wait for the writes in flight even if reading has failed. Otherwise a write could arrive late, and overwrite a key that the next copy
+    // has written.
     await Promise.all(running);
   }
   if (failure !== undefined) throw failure.error;

@@ -13,8 +13,8 @@ import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
   /**
-   * The state of the source at the mirror's checkpoint. If it is given, the copy leaves out the changes that the user skipped up to that
-   * state.
+   * The source's state at the mirror's checkpoint. If it is given, the copy does not reapply changes that the user had the mirror skip
+   * before the checkpoint.
    */
   base?: SourceState | undefined;
   target: MirrorTarget;
@@ -36,8 +36,8 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
-  // Use the skip requests of both the old and the new timeline. A restore of the source begins a new timeline, which may contain changes
-  // that were skipped on the old timeline.
+  // Restoring the source begins a new history of revisions (a timeline). The new timeline may contain changes that the user asked to skip
+  // on the old timeline, so use the skip requests of both.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
@@ -54,7 +54,7 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   await need.judge();
 }
 
-/** Returns whether a skip request covers changes on `timeline` that are newer than the state `base`. */
+/** Returns whether a request to skip changes applies to anything after the state `base`, in the source history numbered `timeline`. */
 function isBeyond(skip: Skip, timeline: number, base: SourceState): boolean {
   return timeline === base.timeline ? liesAhead(skip, base) : 'revision' in skip;
 }

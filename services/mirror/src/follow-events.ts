@@ -38,11 +38,14 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
   const position = { timeline: from.timeline, clusterId: BigInt(`0x${from.clusterId}`), revision: from.revision + 1 };
   const assembler = new EventAssembler(position);
   const stream = { stream: eventsStream(cluster), filter: eventsSubject(cluster), signal };
-  /** The last TTL seen for each lease. Events that are read again may carry an outdated TTL, which a later event replaces. */
+  /**
+   * The most recent TTL seen for each lease. When old events are read again, they may carry an outdated TTL until a later event corrects
+   * it.
+   */
   const ttls = new Map<bigint, number>();
   for await (const { sequence, headers, data, pending } of followStream(bus, stream)) {
-    // Compute the newest revision that was read. A `start` event marks where a capture began. An old `start` event rewinds the assembler,
-    // but must not rewind the mirror's position.
+    // Compute the newest revision read so far. A `start` event marks where the watcher service began capturing changes. An old `start`
+    // event moves the assembler back to that revision, but the mirror's position must not move back.
     const known = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
@@ -50,8 +53,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // The stream has a gap or belongs to another cluster, so the mirror must catch up from the backups.
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
-      // Trimming the stream leaves its last message, which may be only a part of an event. Handle that case here, because an idle source
-      // sends no later message that would reveal the missing part.
+      // When the stream is trimmed, its final message remains, and may contain only a part of an event. Detect that here, because an idle
+      // source sends no further message that would reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
         if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';

@@ -6,11 +6,14 @@ const REOPEN_MS = 1_000;
 const PROGRESS_MS = 20;
 /**
  * How many progress responses are ignored by a watch that starts at a past revision. etcd sends past events only every 100 ms
- * (`syncWatchersLoop`), and old versions may report progress before that. Responses are counted instead of timed, because a timer would
- * also run while etcd is stalled.
+ * (`syncWatchersLoop`), and old etcd versions may report progress before they have sent those events. The limit is a count instead of a
+ * duration, because a timer would keep running while etcd is stalled.
  */
 const EARLY_ANSWERS = 15;
-/** The maximum number of remembered revisions that another client may have written. One such revision is enough to detect that client. */
+/**
+ * The maximum number of revisions to remember as possible writes by other clients. Dropping the rest is safe, because one such write is
+ * enough to detect another client.
+ */
 const UNCLAIMED_MAX = 10_000;
 
 export interface ForeignWrite {
@@ -34,11 +37,17 @@ export class ForeignWrites implements Disposable {
   readonly #stop = new AbortController();
   /** The revisions of this mirror's transactions whose watch events may still arrive. */
   readonly #own = new Set<number>();
-  /** The keys of each retried transaction, by the revision of its last attempt. An earlier attempt may have written the same keys, too. */
+  /**
+   * The keys of each retried transaction, by the revision of its final attempt. An earlier attempt of the transaction may also have written
+   * these keys.
+   */
   readonly #repeated = new Map<number, ReadonlySet<string>>();
-  /** Holds one key for each revision that is not known to be this mirror's. A put is preferred to a deletion. */
+  /**
+   * One example write for each revision that is not known to come from this mirror. If a revision has both puts and deletions, a put is
+   * kept.
+   */
   readonly #unclaimed = new Map<number, ForeignWrite>();
-  /** The first revision whose events have not all arrived. */
+  /** The lowest revision for which some watch events may still be missing. */
   #next: number;
   /** The revision of the newest event received. */
   #seen = 0;
@@ -49,8 +58,8 @@ export class ForeignWrites implements Disposable {
   #onMoved: (() => void) | undefined;
 
   /**
-   * @param options `since` is the revision of the mirror's last transaction. `head` is the target's revision at the time when `since` was
-   * read.
+   * @param options `since` is the revision of the mirror's most recent transaction. `head` was the target's current revision when the
+   * caller read `since`.
    */
   constructor(keys: EtcdKeys, options: { mapping: KeyMapping; since: number; head: number; clock: Clock }) {
     this.#client = keys;
@@ -69,7 +78,10 @@ export class ForeignWrites implements Disposable {
     this.#stop.abort();
   }
 
-  /** Marks a revision as written by this mirror. `repeated` lists the keys that an earlier attempt may have written, too. */
+  /**
+   * Marks a revision as written by this mirror. If the transaction was retried, `repeated` lists the keys that an earlier attempt may also
+   * have written.
+   */
   claim(revision: number, repeated: readonly Uint8Array[] = []): void {
     this.#unclaimed.delete(revision);
     if (revision >= this.#next) this.#own.add(revision);
@@ -119,8 +131,8 @@ export class ForeignWrites implements Disposable {
   }
 
   /**
-   * Finds the puts of other clients by the modRevision of each key. This is used when the events since the mirror's last transaction have
-   * been compacted. It cannot find deletions by other clients, which only a comparison with the source reveals.
+   * Finds puts by other clients by checking the modRevision of each key. This is the fallback if etcd has compacted the events since the
+   * mirror's most recent transaction. Deletions by other clients cannot be found this way. Only a comparison with the source reveals them.
    */
   async #scanForForeignPuts(): Promise<void> {
     for await (const page of this.#client.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
@@ -161,7 +173,8 @@ export class ForeignWrites implements Disposable {
     if (revision < this.#next || this.#own.has(revision)) return;
     const known = this.#unclaimed.get(revision);
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;
-    // Deletions may fill only half of the map. Otherwise the deletions from expired leases could leave no space for another client's put.
+    // Let deletions fill only half of the map. Otherwise deletions caused by expired leases could fill it, and a put by another client
+    // would go unrecorded.
     if (this.#unclaimed.size >= (isDeletion ? UNCLAIMED_MAX / 2 : UNCLAIMED_MAX)) return;
     const key = keyOf();
     if (!this.#mapping.contains(key) || this.#isRepeated(revision, key)) return;

@@ -11,7 +11,7 @@ const BEAT_MS = 2_000;
  * if its source is idle.
  */
 const STALL_MS = 15_000;
-/** The shorter stall timeout that applies after a failure. */
+/** After a failure, the mirror counts as stalled if it makes no progress for this long. */
 const FAILING_MS = 4_000;
 const FAILURE_LENGTH_MAX = 500;
 const REVOKE_MS_MAX = 2_000;
@@ -75,7 +75,7 @@ export class Heartbeat implements AsyncDisposable {
     this.#stop.abort();
     await this.#beating;
     if (this.#lease === 0n) return;
-    // The mirror's signal is not used, because it is already aborted. If revoking fails, the lease expires.
+    // Do not use the mirror's abort signal, which is already aborted. If revoking the lease fails, the lease expires by itself.
     const options = { signal: responseTimeout(REVOKE_MS_MAX) };
     await this.#options.keys.revokeLease(this.#lease, options).catch(() => undefined);
   }

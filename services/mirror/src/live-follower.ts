@@ -76,7 +76,8 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
     while (!signal.aborted) {
       if (await mustEnd()) return 'changed';
       const { arrival } = writer;
-      // Copy the flags before the write, because more revisions can arrive during the write, including the last revision of the feed.
+      // Save the current values of the flags before writing. They may change during the write, because more revisions can arrive and the
+      // feed can reach its end.
       const wasBehind = isBehind;
       const hasAll = reached >= last || (isAtEnd && until === 'latest');
       const outcome = await writer.step({ isLast: wasBehind || hasAll });

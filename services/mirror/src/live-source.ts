@@ -52,11 +52,14 @@ export class LiveSource implements ChangeFeed {
     return (await this.#client.grantedTtl(lease)) || undefined;
   }
 
-  /** Returns the newest state of the source. If the source was restored, its history has diverged, and the state gets the next timeline. */
+  /**
+   * Returns the newest state of the source. If the source was restored, its history has diverged from the checkpoint's, so the state gets a
+   * new timeline number.
+   */
   async newest(known: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
     const { clusterId, revision } = await this.#head();
-    // Without `mayBeOther`, a changed cluster id does not begin a new timeline. The copy then rejects the state as that of another cluster.
+    // A changed cluster id counts as a restore only if `mayBeOther` is set. Otherwise the copy rejects the source as a different cluster.
     const isRestored =
       known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
     return {
@@ -106,8 +109,9 @@ export class LiveSource implements ChangeFeed {
       } else if (end.kind === 'canceled' && end.compactRevision !== undefined) return 'behind';
       else if (end.kind === 'error') {
         if (isEtcdOpsError(end.error, 'ETCD_AUTH')) throw end.error;
-        // Make an ordinary call, because the client switches to the next endpoint only after a failed call, and the next watch uses that
-        // endpoint. If the call throws, this feed ends, and the mirror logs the error and starts again.
+        // Send a regular request, so that the client fails over if the endpoint is down. The client changes endpoints only after a failed
+        // request, and the next watch then uses the new endpoint. If the request throws, this feed ends, and the mirror logs the error and
+        // starts again.
         await this.#head();
       }
       await this.#options.clock.sleep(RETRY_MS, signal).catch(() => undefined);
@@ -116,9 +120,11 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Runs one watch and advances the position. Returns `other` if the history of the source has diverged, and `late` if an event arrives for
-   * a revision that the position has already passed. `fragment` is set after a revision was too large for one response. Such a watch ends
-   * as soon as the position has advanced, because fragmenting another large deletion would keep etcd busy for minutes.
+   * Runs one watch and advances the position. Returns `other` if the source's history has diverged, and `late` if an event arrives for a
+   * revision that the position has already passed.
+   *
+   * `fragment` is set if a revision was too large for one response. A watch with fragmentation ends as soon as the position has advanced,
+   * because fragmenting another large deletion would keep etcd busy for minutes.
    */
   async #watch(
     position: FeedOptions['from'],
@@ -147,9 +153,9 @@ export class LiveSource implements ChangeFeed {
       if (fragment && position.revision > start) watch.cancel();
     };
     const watch: Watch = this.#client.watch({
-      // Start the watch at the revision that the target already has. `RevisionWriter` skips that revision. Before etcd 3.4.36 and 3.5.18, a
-      // watch from exactly the compact revision silently misses the deletions of that revision. A watch from the revision before it fails
-      // with an error instead.
+      // Start the watch one revision early, at the revision that the target already has. `RevisionWriter` skips that revision. This works
+      // around a bug in etcd before 3.4.36 and 3.5.18, where a watch that starts exactly at the compact revision silently misses that
+      // revision's deletions. Starting one revision earlier gives an error instead.
       startRevision: Math.max(1, start),
       partBytes: WATCH_PART_BYTES,
       fragment,
@@ -168,8 +174,8 @@ export class LiveSource implements ChangeFeed {
           isSplit = !isWhole;
           if (isWhole) deliver(revisions.take(), head);
         },
-        // Advance the position even while only keys outside the range change. Otherwise the source would eventually compact the revision of
-        // the position.
+        // Advance the position even if only keys outside the mirrored range change. Otherwise the position would fall behind the source's
+        // compact revision.
         progress: (head) => {
           if (isSplit) return;
           const passed = quiet.answer(head, clock.now());

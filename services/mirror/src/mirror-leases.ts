@@ -36,10 +36,11 @@ export interface MirrorLeasesOptions {
 }
 
 /**
- * Manages the leases of mirrored keys. For each lease of the source, the mirror grants and renews a *counterpart*: a lease with the same
- * TTL at the target. It also stores a record of each pair at the target, so that the next mirror process can continue. In this class,
- * `source` is a lease id at the source, and `id` is the id of its counterpart. If the TTL changes, the keys *move* from the old counterpart
- * (`before`) to a new one.
+ * Manages the leases of mirrored keys. For each lease at the source, the mirror grants and renews a *counterpart*, which is a lease with
+ * the same TTL at the target. It records each pair of leases at the target, so that a restarted mirror can keep using them.
+ *
+ * In this class, `source` is a lease id at the source, and `id` is the id of its counterpart. If the TTL changes, the keys *move* from the
+ * old counterpart (`before`) to a new counterpart.
  */
 export class MirrorLeases {
   readonly #client: EtcdKeys;
@@ -54,7 +55,7 @@ export class MirrorLeases {
   readonly #regranted = new Map<bigint, number>();
   /** The leases that are being replaced: some of their keys still have the previous lease. */
   readonly #moving = new Set<MirroredLease>();
-  /** The leases of the source whose counterparts at the target have expired but still have a record. */
+  /** The source leases whose counterpart at the target has expired, and whose record has not been deleted yet. */
   readonly #expired = new Set<bigint>();
   /** The number of leases that expired while no mirror renewed them. etcd has deleted their keys. */
   #lost = 0;
@@ -74,8 +75,8 @@ export class MirrorLeases {
     for (const lease of await retry(() => readLeaseRecords(this.#client, name), retries)) {
       const known = this.#bySource.get(lease.source);
       if (known?.id === lease.id) continue;
-      // Two processes have each granted a lease for the same source lease. This process's lease counts as lost, so that its keys are
-      // resynced.
+      // This process and another mirror process have each granted a target lease for the same source lease. Treat this process's lease as
+      // expired, so that its keys are resynced.
       if (known !== undefined) {
         this.#lost++;
         this.#moving.delete(known);

@@ -4,8 +4,8 @@ import type { FastifyInstance } from 'fastify';
 import { languageOf } from './problems.ts';
 
 /**
- * Adds a hook that translates the `warnings` of a response into the language of the request. `warningFacts` has the id and the parameters
- * of each warning. Both fields may also be nested in `moment`, which describes a point in time.
+ * Adds a hook that translates the `warnings` of a response into the request's language. The translation uses `warningFacts`, which has each
+ * warning's id and parameters. Both fields may also be nested in the response's `moment` field, which describes a point in time.
  */
 export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {

@@ -9,7 +9,8 @@ import { HttpProblem } from './refusal.ts';
 export type DescribeFailure = (language: Language, error: EtcdOpsError) => FailureDescription;
 
 /**
- * Maps exit codes of the command line to HTTP statuses. In order, they mean: usage, not restorable, no backup, etcd, store, NATS, no key.
+ * Maps the CLI's exit codes to HTTP statuses. In order, the exit codes mean: invalid usage, not restorable, no backup, etcd failure, store
+ * failure, NATS failure, and missing decryption key.
  */
 const STATUS_OF_EXIT: Readonly<Record<number, number>> = {
   2: 400,

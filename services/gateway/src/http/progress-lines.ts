@@ -35,7 +35,7 @@ export async function answerWithProgress(
     .catch(refuseFor('UNDELETE_INCOMPLETE', 'PLAN_OUTDATED'))
     .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
   void reportEnd(request, { lines, work });
-  // A failure before the first progress report becomes an ordinary error response.
+  // If the work fails before it has reported any progress, send an ordinary error response.
   await Promise.race([begun.promise, work]);
   request.auditFacts = { ...facts, result: 'begun' };
   reply.type('application/x-ndjson');

@@ -216,8 +216,8 @@ export class HttpProblem extends Error {
 }
 
 /**
- * Returns a `catch` handler that replaces the error `errorCode` with the HTTP problem `code`. This is for errors whose usual text is
- * written for the command line.
+ * Returns a `catch` handler that replaces the error `errorCode` with the HTTP problem `code`. Use it for errors whose message is written
+ * for the command line and does not suit the console.
  */
 export function refuseFor(errorCode: ErrorCode, code: RefusalCode): (error: unknown) => never {
   return (error) => {

@@ -29,8 +29,8 @@ import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 /**
- * The routes that plan and apply a rollback of the running cluster's keys to a point in time. Each plan comes with a digest, which `seal`
- * encrypts. The browser sends the digest back to confirm exactly that plan.
+ * The routes that roll back the running cluster's keys to a point in time. A rollback is first planned and then applied. The planned
+ * changes are returned with a digest, which `seal` encrypts. The browser sends the digest back to confirm exactly those changes.
  */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
@@ -79,7 +79,8 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);
           const confirmation = openConfirmation(seal, body.plan);
-          // Start the response and its audit entry immediately, because pinning the current state may have to wait for the next delta.
+          // Start the response and write its audit entry immediately. The rollback first pins the current state to keep it restorable, and
+          // may have to wait for the next delta to do so.
           send({ state: 'opening' });
           const onProgress = progressLines(send);
           const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });

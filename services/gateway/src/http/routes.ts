@@ -131,8 +131,8 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       async (request, reply) => {
         const { params, query } = request;
         if (reads.packedTree === undefined || !acceptsGzip(request)) return await reads.tree(params, query);
-        // Pass the body through unparsed. One page of the key tree has a thousand items, and parsing them here would cost more than all of
-        // a user's other requests together.
+        // Pass the body through without parsing it. One page of the key tree has a thousand items. Parsing them here would cost more than
+        // handling all of the user's other requests.
         const body = (await reads.packedTree(params, query)) as unknown as TreePage;
         return await reply.header('content-encoding', 'gzip').type('application/json').send(body);
       },

@@ -14,8 +14,8 @@ const TEXT = /^(?:text\/|image\/svg|application\/javascript)/;
 const compress = promisify(gzip);
 
 /**
- * Serves the built pages, compressed for browsers that accept it.
- * @param first The API requests that the pages send first. Browsers with a session preload them together with the scripts.
+ * Serves the console's built pages, compressed if the browser accepts that.
+ * @param first The API requests that the pages send at startup. A signed-in browser preloads them together with the scripts.
  * @param base The base path of this server. It is written into the HTML, so that the URL also works without a trailing slash.
  */
 export async function servePages(

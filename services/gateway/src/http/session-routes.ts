@@ -34,7 +34,7 @@ export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> 
         },
       },
       async ({ session, query }) => {
-        // Prefetches the reports, because the page asks for them next, and listing a thousand clusters takes time.
+        // Prefetch the clusters' status reports. The page requests them next, and listing a thousand clusters is slow.
         if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
         const facts = describeSession(session, ways, query.cluster);
         return lines === undefined ? facts : { ...facts, hasFleet: true as const };

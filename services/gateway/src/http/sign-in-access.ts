@@ -75,8 +75,8 @@ export class SignInAccess implements Access {
     const { ended, config } = options;
     const { sessionKeyFile } = config;
     const secret =
-      // Generate a new key at each start, unless revocations are stored outside this process. With the old key, a restart would make
-      // revoked sessions valid again.
+      // Generate a new session key at each start, unless revoked sessions are stored outside this process. A restart forgets in-memory
+      // revocations, so keeping the key would make revoked sessions valid again.
       sessionKeyFile === undefined || ended === undefined
         ? randomBytes(KEY_LENGTH_MIN).toString('base64')
         : await readSecretFile(sessionKeyFile, KEY_LENGTH_MIN);
@@ -89,8 +89,8 @@ export class SignInAccess implements Access {
   }
 
   /**
-   * Protects against cross-site request forgery by checking headers that browsers add and pages cannot change. Requests without either
-   * header come from programs, and are allowed. Go's `http.CrossOriginProtection` has the same rules.
+   * Protects against cross-site request forgery by checking `Sec-Fetch-Site` and `Origin`, which browsers add and pages cannot change. A
+   * request with neither header does not come from a browser, and is allowed. Go's `http.CrossOriginProtection` has the same rules.
    */
   checkOrigin({ method, url, headers, host }: FastifyRequest): void {
     // Allow GET requests for the pages from any origin, so that links on other sites work.

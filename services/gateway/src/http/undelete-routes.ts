@@ -93,8 +93,8 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
 async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
   const { reads, clusters, seal } = services;
   const kubeTarget = chosenKubeTarget(services, body);
-  // Compare with a later backup instead of the running cluster if the request names such a backup (`now`), or if this server has no access
-  // to the cluster.
+  // Normally, the keys are compared with the running cluster. Compare them with a later backup instead if the request specifies one in
+  // `now`, or if this server cannot access the cluster.
   if (kubeTarget === undefined && (body.now !== undefined || clusters.get(place.cluster) === undefined)) {
     const summary = await reads.planAgainstBackup(place, body);
     return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
@@ -127,8 +127,8 @@ async function apply(
       request: undeleteRequestAt(place, body),
       confirmation: openConfirmation(services.seal, body.plan),
     };
-    // Send a first line now, which starts the response and writes the audit entry. The entry must exist early, because a restorer continues
-    // to write even if this process exits.
+    // Send a progress line immediately, which starts the response and writes the audit entry. The entry must exist early, because the
+    // restorer service keeps writing keys even if this process exits.
     if ('restorers' in context) send({ state: 'opening' });
     const { result } = await applyUndelete(approved, {
       ...context,
@@ -145,7 +145,7 @@ async function apply(
 interface RouteInput {
   place: MomentPlace;
   body: PlanRequest;
-  /** The user on whose behalf the keys are written. It is set only if the request is applied, and not if it is only planned. */
+  /** The user on whose behalf the keys are written. It is absent if the request only previews the changes. */
   writer?: { user: string | undefined };
 }
 
@@ -153,7 +153,7 @@ interface OpenedContext {
   context: UndeleteContext;
   /** The flags that a printed command needs to connect to the same backups and the same target. */
   flags: readonly string[];
-  /** The revision of the running cluster before the plan. */
+  /** The running cluster's revision just before the undelete was planned. */
   revision?: number | undefined;
 }
 

@@ -6,8 +6,8 @@ import type { AuditFacts } from './audit.ts';
 import { HttpProblem } from './refusal.ts';
 
 /**
- * Rejects a label selector unless the user may read values. Labels are part of the values, so a user could otherwise guess a label and use
- * a plan to check the guess.
+ * Rejects a label selector unless the user may read values. Labels are part of the values. Without this check, a user could guess a label,
+ * and test the guess by previewing an undelete or rollback.
  * @throws HttpProblem VALUES_HIDDEN if the request has a label selector, and the session may see only key names.
  */
 export function checkSelector({ selector }: { selector?: string }, session: Session, cluster: string): void {
@@ -24,7 +24,10 @@ export function openConfirmation(seal: PlanSeal, plan: string): string {
   return confirmation;
 }
 
-/** Encrypts the digest of a plan for the browser. `keepPlan` confirms only the protection of endangered volumes. */
+/**
+ * Encrypts the digests with which the browser confirms planned changes. The digest `keepPlan` confirms only the step that protects
+ * PersistentVolumes from deletion.
+ */
 export function sealPlan(
   seal: PlanSeal,
   { confirmation, result }: { confirmation: string; result: VolumeReport },

@@ -2,7 +2,7 @@ import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 
 const NAME_LENGTH_MAX = 63;
 
-/** A Kubernetes API server through which the console itself undeletes objects, without a restorer. */
+/** A Kubernetes API server through which the console recreates deleted objects directly, without the restorer service. */
 export interface KubeTarget {
   api: KubernetesApi;
   /** The flags that a printed command needs to connect to the same API server. */

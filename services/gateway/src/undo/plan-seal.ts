@@ -6,8 +6,9 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
 /**
- * Encrypts the digest of a plan for the browser. Any user who may see key names can request a plan, and a plain digest would let that user
- * confirm guesses about values. Replicas with the same secret can decrypt each other's digests.
+ * Encrypts the digest of a planned undelete or rollback before it is sent to the browser. Users who may see only key names can request a
+ * plan too, and an unencrypted digest would let them test guesses about values. Gateway replicas that share a secret can decrypt each
+ * other's digests.
  */
 export class PlanSeal {
   readonly #key: Buffer;

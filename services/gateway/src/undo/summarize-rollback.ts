@@ -8,8 +8,8 @@ export const CHANGES_MAX = 100;
 const EXAMPLES_MAX = 12;
 
 /**
- * Condenses the plan of a rollback into counts and examples for the web console. `confirm` groups the deletions that need a separate
- * confirmation, such as those of PersistentVolumeClaims. `leftOut` groups the keys that stay unchanged by the reason why they are left out.
+ * Condenses a planned rollback into counts and examples for the web console. `confirm` groups the deletions that need a separate
+ * confirmation, such as those of PersistentVolumeClaims. `leftOut` lists the keys that the rollback skips, grouped by reason.
  */
 export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
   const { changes, confirm = [], notFound, otherCluster } = result;

@@ -50,8 +50,7 @@ export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange =
 
 /**
  * Compares the keys of one cluster with the range hashes of the other cluster, and yields the ranges that differ. A range with many more
- * keys than expected is yielded in several parts. `onReached` is called with the end of each range or part, and the number of keys found in
- * it.
+ * keys than expected is yielded in several parts. After each range or part, `onReached` receives its end key and its number of keys.
  */
 export async function* unequalRanges(
   ranges: readonly RangeHash[],

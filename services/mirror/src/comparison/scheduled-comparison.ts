@@ -47,7 +47,7 @@ export interface ScheduledComparisonOptions {
   signal: AbortSignal;
 }
 
-/** The delay before the first comparison after a start, and before a failed comparison is retried. */
+/** The delay between starting the mirror and the first comparison. It is also the delay before a failed comparison is retried. */
 const PAUSE_MS = 60_000;
 /** How long to wait for a revision to appear in the backups. It appears when the next delta is uploaded. */
 const STORED_WAIT_MS = 15 * 60_000;
@@ -70,8 +70,8 @@ interface MatchingRevisions {
 type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
 
 /**
- * Periodically compares source and target while the mirror runs. It hashes the key ranges of one state of the source, and then slowly reads
- * the target at the matching revision. It writes nothing except the result of the comparison.
+ * Periodically compares source and target while the mirror runs. It hashes the source's key ranges at one revision. It then reads the
+ * target, throttled, at the revision that should have the same contents. It writes nothing except the result of the comparison.
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
@@ -106,7 +106,7 @@ export class ScheduledComparison {
       metrics.compared(last);
       // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The time of the last comparison is stored.
       const leftMs = last.atMs + periodMs - clock.now();
-      // If the last comparison seems to be in the future, a clock was wrong, so do not wait.
+      // If the previous comparison is dated in the future, a clock was wrong, so compare without waiting.
       if (leftMs > 0 && leftMs <= periodMs) return leftMs;
     }
     const compared = await this.#compare();
@@ -176,8 +176,8 @@ export class ScheduledComparison {
   }
 
   /**
-   * Compares the keys, starting at `from`. Returns the first key that is still to be compared, for example because the target compacted the
-   * revision during the read. Returns `end` if no key is left.
+   * Compares the keys, starting at `from`. Returns `end` if all keys were compared. It may stop early, for example if the target compacts
+   * the revision during the read. It then returns the key at which to continue.
    */
   async #compareFrom(
     from: Buffer | undefined,
@@ -189,7 +189,7 @@ export class ScheduledComparison {
     /** The first key that this call does not compare. The comparison continues from this key at a later revision. */
     let rest: Buffer | undefined;
     const hashes = await (async () => {
-      // The source state is closed before the slow read of the target, because an open state can use gigabytes of disk space.
+      // Close the source's state before the slow read of the target, because an opened backup can use gigabytes of disk space.
       await using moment = await open();
       const digests = this.#digestsOfSource(moment, { from, end: undefined }, pair);
       return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (rest = next)));
@@ -230,7 +230,7 @@ export class ScheduledComparison {
     }
   }
 
-  /** Returns whether the user told the mirror to skip the last change of a key. */
+  /** Returns whether the user told the mirror to skip a key's most recent change. */
   async #isSkipped(moment: ComparedState, key: Buffer, { skips, checkpoint }: MatchingRevisions): Promise<boolean> {
     if (skips.length === 0) return false;
     const { mapping } = this.#options;
