@@ -9,8 +9,8 @@ export interface EventuallyOptions {
   /** The timeout, by default 60 s. That is long enough for a busy machine, and a long timeout only delays the report of a failure. */
   timeoutMs?: number;
   /**
-   * Pause between two attempts. After a slow attempt, the pause is as long as the attempt, up to half a second. The default starts at 20
-   * ms, and grows to half a second while attempts that do I/O keep failing.
+   * The pause between two attempts. After a slow attempt, the pause is as long as the attempt took, up to half a second. The default is 20
+   * ms at first. It grows to half a second if the attempts do I/O and keep failing.
    */
   intervalMs?: number;
 }

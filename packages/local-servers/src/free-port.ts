@@ -4,9 +4,9 @@ import { createServer } from 'node:net';
 import { randomInt } from 'node:crypto';
 
 /**
- * The start of the port range. The range is below the ephemeral ports of operating systems, so no other connection can take a port while
- * its server starts or restarts. It is above 10080, the highest port to which `fetch` and browsers refuse to connect (Fetch standard, "Port
- * blocking").
+ * The start of the port range. The range lies below the operating systems' ephemeral ports, so an outgoing connection cannot take a
+ * server's port while the server starts or restarts. It lies above 10080, because `fetch` and browsers block some ports up to that number
+ * (Fetch standard, "Port blocking").
  */
 export const FIRST_PORT = 10_081;
 export const LAST_PORT = 15_999;
@@ -32,9 +32,11 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Reserves a port across processes. Seconds may pass until a server listens on the port. Without a reservation, another process could take
- * the port, and an early client would reach the wrong server. To reserve the port, this function binds the UDP port with the same number,
- * which no server uses. The operating system grants that port to only one process, and releases it when the process exits for any reason.
+ * Reserves a TCP port across processes by binding the UDP port with the same number, which no server uses. The operating system grants the
+ * UDP port to only one process, and releases it when that process exits.
+ *
+ * The reservation is needed because a server may take seconds to start listening. Another process could take the port in the meantime, and
+ * clients would then reach the wrong server.
  */
 async function reserve(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref();

@@ -93,7 +93,10 @@ export async function spawnGuarded(
   };
 }
 
-/** An unreferenced child does not keep the event loop running, so a timer does that while we wait for its exit. */
+/**
+ * Keeps the event loop running with a timer until `promise` settles. This is needed while waiting for an unreferenced child process to
+ * exit.
+ */
 async function keepAliveUntil<T>(promise: Promise<T>): Promise<T> {
   const timer = setInterval(() => {}, 1_000);
   try {

@@ -24,7 +24,7 @@ export interface StartEtcdOptions {
   dataDir?: string;
   /** Name of a single member, default `m1`. */
   name?: string;
-  /** Number of members (default 1), or the plan of each (`planMembers`). */
+  /** The number of members (default 1), or each member's name, ports and data directory as `planMembers` returns them. */
   members?: number | readonly EtcdMemberPlan[];
   /** Initial cluster token, default `etcd-ops-test`. */
   token?: string;
@@ -46,7 +46,7 @@ export interface LocalEtcd extends AsyncDisposable {
   /** Client URLs of all members. */
   readonly endpoints: string[];
   readonly peerUrls: string[];
-  /** `m1=http://127.0.0.1:1234,...`: needed for a restore with the same members. */
+  /** The value of `--initial-cluster`, such as `m1=http://127.0.0.1:1234,...`. A restore with the same members needs it. */
   readonly initialCluster: string;
   readonly token: string;
   /** Client URL of the first member. */

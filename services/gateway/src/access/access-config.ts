@@ -58,8 +58,8 @@ export const accessConfigSchema = z
       .default([]),
     usersFile: z.string().min(1).exactOptional(),
     /**
-     * The file with the key with which all gateway replicas of a fleet sign their cookies. Without it, the gateway generates a new key at
-     * each start, so a restart ends all sessions.
+     * The path of the session key, which all gateway replicas of a fleet use to sign their cookies. Without this file, the gateway
+     * generates a new key at each start, so a restart ends all sessions.
      */
     sessionKeyFile: z.string().min(1).exactOptional(),
     idle: durationSchema('1h'),

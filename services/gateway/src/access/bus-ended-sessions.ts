@@ -17,7 +17,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
     this.#bus = bus;
   }
 
-  /** Opens the bucket and loads all existing entries before it resolves. Otherwise, a session that has ended could be accepted. */
+  /** Opens the bucket, and waits until all existing sign-outs are loaded. Without that wait, a signed-out session could be accepted. */
   static async open(bus: Bus): Promise<BusEndedSessions> {
     const sessions = new BusEndedSessions(bus);
     for (const { key, value } of await endedSessions(bus).entries()) sessions.#endings.set(key, value.atMs);

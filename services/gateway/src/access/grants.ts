@@ -13,8 +13,8 @@ export const grantSchema = z.strictObject({
 export type Grant = z.infer<typeof grantSchema>;
 
 /**
- * The permissions of each role. `see` covers status and metadata, and `read` keys and values. `operate` starts tasks, and `write` changes
- * keys.
+ * The permissions of each role. `see` allows viewing status and metadata, and `read` allows reading keys and values. `operate` allows
+ * starting tasks, and `write` allows changing keys.
  */
 const RIGHTS: Readonly<Record<Role, readonly Right[]>> = {
   viewer: ['see'],

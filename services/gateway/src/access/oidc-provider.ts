@@ -72,7 +72,8 @@ export class OidcProvider {
     const tokens = await this.#redeem(query, secrets);
     const { userClaim, groupsClaim, grants } = this.#config;
     const identity = tokens.claims()!;
-    // Many providers send claims of scopes only from their userinfo endpoint (OpenID Connect Core 1.0, section 5.4).
+    // Many providers return the claims of the requested scopes only from their userinfo endpoint, and not in the ID token (OpenID Connect
+    // Core 1.0, section 5.4).
     const hasAllClaims = userClaim in identity && groupsClaim in identity;
     const hasMore = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
     const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
@@ -82,7 +83,7 @@ export class OidcProvider {
     const email = claims['email_verified'] === true ? claims['email'] : undefined;
     const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
-    // Only groups with a grant are kept, because some users have hundreds and a cookie holds 4 KiB.
+    // Keep only the groups that the access settings grant a role to. Some users have hundreds of groups, and a cookie holds only 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
     // For a user with more than 200 groups, Microsoft Entra sends a link to its API instead of the groups. See "Configure group claims for
     // applications" in its manual.
@@ -106,7 +107,10 @@ export class OidcProvider {
       }));
   }
 
-  /** Chooses the OIDC scopes. Dex sends groups only with the scope `groups`, and other providers refuse a scope that they do not list. */
+  /**
+   * Chooses the OIDC scopes. Dex sends a user's groups only if the scope `groups` is requested, but other providers reject scopes that they
+   * do not advertise.
+   */
   #scopes(configuration: Configuration): string {
     const { scopes, grants } = this.#config;
     const isOffered =

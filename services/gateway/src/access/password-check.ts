@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hashPassword, isPassword } from './password-hash.ts';
 import { userNameSchema, type Users } from './users.ts';
 
-/** The maximum number of queued checks. They run one at a time, because each needs 32 MiB and 0.1 s. */
+/** The maximum number of queued password checks. Checks run one at a time, because each takes 32 MiB of memory and 0.1 s. */
 const WAITING_MAX = 20;
 
 export interface Checked {

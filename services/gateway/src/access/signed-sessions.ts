@@ -35,7 +35,7 @@ interface Live {
   stop: AbortController;
 }
 
-/** How often each open event stream checks whether its session was ended on another replica, or the user's role has changed. */
+/** How often each open event stream checks whether its user has signed out on another replica, or has a different role now. */
 const CHECK_MS = 3_000;
 /** The maximum number of cookie renewals within one idle timeout. */
 const RENEWALS = 20;

@@ -50,7 +50,7 @@ export function describeDetails(
   };
 }
 
-/** Lists the running tasks of a cluster, and then its last finished ones. */
+/** Lists a cluster's running tasks, followed by its most recently finished tasks. */
 export function listTasks(report: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
   return [...running.filter((one) => !hasEnded(one, report)).map(runningTask), ...lastTasks(report, describe)];
 }
@@ -73,7 +73,8 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
 }
 
 /**
- * Returns whether the task of a progress report has ended. It has if the last result of that kind of task is at least as new as the report.
+ * Returns whether the task that sent a progress report has ended. The task has ended if the newest result for that kind of task is no older
+ * than the report.
  */
 function hasEnded({ kind, at }: Progress, { last }: ClusterReport): boolean {
   const done = last[kind];
@@ -85,8 +86,8 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
 }
 
 /**
- * Returns the last task of each kind, newest first. If a task has failed and is being retried, it is listed instead of the last successful
- * task.
+ * Returns the most recent task of each kind, newest first. A failed task that is being retried takes the place of the most recent
+ * successful task of its kind.
  */
 function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = report;

@@ -55,7 +55,7 @@ function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string 
 /** Describes an error in the user's language. */
 export type Describe = (error: EtcdOpsError) => FailureDescription;
 
-/** The settings with which the texts about a cluster are rendered for one request. */
+/** The settings of one request that determine how texts about a cluster are worded. */
 export interface Wording {
   describe: Describe;
   language: Language;
@@ -118,8 +118,8 @@ function alarmOf(
 }
 
 /**
- * Adds the unresolved deletion alarm to a cluster's row. The alarm is separate from the cluster's state, because the cluster and its
- * backups may be healthy after an accidental deletion.
+ * Adds an unresolved mass-deletion alarm to a cluster's entry in the console's list. The alarm is shown separately from the cluster's
+ * state, because the cluster and its backups may be healthy after an accidental deletion.
  */
 function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): FleetCluster {
   if (deletions === undefined) return cluster;
@@ -190,8 +190,8 @@ export function describeReport(
 }
 
 /**
- * Returns the urgency of a cluster from its first problem: `bad` (critical) or `look` (needs attention). The cluster's state is not used,
- * because the state may come from a warning even while there is a critical problem.
+ * Returns how urgently a cluster needs attention: `bad` (critical) or `look` (warning). The urgency comes from the first problem in the
+ * list. The cluster's overall state is not used, because it can reflect a warning even when there is also a critical problem.
  */
 function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
   if (first === undefined) return 'fine';

@@ -3,8 +3,8 @@ import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@e
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
 /**
- * The time that each cluster adds to `FRESH_MS`. Pages poll every 5 s. Listing a thousand clusters takes a restorer 0.4 s, and creates
- * megabytes of garbage in this process.
+ * The time that is added to `FRESH_MS` for each cluster, so that a large fleet is listed less often. Pages poll every 5 s. Listing a
+ * thousand clusters takes the restorer service 0.4 s, and creates megabytes of garbage in this process.
  */
 const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
@@ -13,7 +13,10 @@ const FRESH_MS_MAX = 5_000;
  * machine.
  */
 const USABLE_MS = 10_000;
-/** How often a request sets `confirm`, which makes the restorer check its oldest cached states against the stores. */
+/**
+ * How often the gateway sets `confirm` in its request. That flag makes the restorer service check its oldest cached cluster states against
+ * the backup stores.
+ */
 const CONFIRM_MS = 30_000;
 
 export interface FleetReports {

@@ -4,7 +4,10 @@ import { composeCall } from '@etcd-ops/texts';
 /** A longer timeout for `nats req`. The default of 5 s is shorter than the time that a restorer may wait for a NATS leader election. */
 const TIMEOUT_FLAG = ['--timeout', '60s'];
 
-/** The settings with which this console connects to NATS. They name the files of secrets, and do not contain the secrets. */
+/**
+ * The settings with which this console connects to NATS. They contain the paths of the credential files, but not the credentials
+ * themselves.
+ */
 export interface NatsReach {
   servers: readonly string[];
   user?: string | undefined;
@@ -38,8 +41,8 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   const words = ['nats', ...options, ...TIMEOUT_FLAG, 'req', subject, JSON.stringify(request)];
   const secretFile = passwordFile ?? tokenFile;
   if (secretFile === undefined) return words;
-  // `nats` cannot read a password or token from a file, and takes a token as the user name. An environment variable keeps the secret out of
-  // the process list.
+  // The `nats` CLI cannot read a password or token from a file, so pass it in an environment variable, which keeps it out of the process
+  // list. The CLI expects a token in place of the user name.
   const variable = passwordFile === undefined ? 'NATS_USER' : 'NATS_PASSWORD';
   return ['sh', '-c', `${variable}=$(cat "$0") "$@"`, secretFile, ...words];
 }

@@ -6,7 +6,7 @@ import type { Reads } from '@etcd-ops/actions/browse';
  * stores itself.
  */
 export interface NearbyClusters {
-  /** Reads the settings of a cluster. The other methods use the settings that were read last. */
+  /** Loads the settings of a cluster. The other methods use the most recently loaded settings. */
   prepare(cluster: string): Promise<void>;
   live(cluster: string): Live | undefined;
   /** Returns the flags that a printed command needs to connect to the store and to the running cluster. */

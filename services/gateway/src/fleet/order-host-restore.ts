@@ -4,8 +4,9 @@ import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost }
 import { parseRestoreChanges, equivalentCommand, summarizePlan, type CommandReach } from './order-restore.ts';
 
 /**
- * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `order` is the console's form, and `pool` names the
- * restorers of that host. If clients watch the cluster (`isWatched`), the restore bumps the revision (`safeBump`).
+ * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `order` is the restore form that the user
+ * submitted, and `pool` selects the restorer services on that host. If clients watch the cluster (`isWatched`), the restore bumps the
+ * revision (`safeBump`).
  */
 export function hostPlanRequest(
   cluster: string,
@@ -30,8 +31,8 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
-  // Include the restored state in the cluster token, from which etcd derives the cluster ID. A member that is restored to a different state
-  // then gets a different ID, and the other members reject it.
+  // Include the restored revision and its timeline number in the cluster token, from which etcd derives the cluster ID. A member that is
+  // restored to a different point in time then gets a different cluster ID, and the other members reject it.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,
@@ -47,7 +48,9 @@ interface PlanContext extends CommandReach {
   restoreMs: number | undefined;
 }
 
-/** Converts a restorer's plan into the console's preview, with the equivalent command for each host. */
+/**
+ * Converts a restore plan from the restorer service into the console's preview. The preview includes the equivalent command for each host.
+ */
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
   const { cluster, order, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = order;

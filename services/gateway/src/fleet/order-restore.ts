@@ -43,7 +43,7 @@ export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'change
 /** The connection settings that a printed command needs to access a cluster's backups. */
 export interface CommandReach {
   flags: readonly string[];
-  /** The NATS settings. They are set if only the restorers of a fleet can access the backups. */
+  /** The NATS settings. They are set when the backups can be accessed only through a fleet's restorer service. */
   nats?: NatsReach | undefined;
 }
 
@@ -54,7 +54,7 @@ interface PlanContext extends CommandReach {
   restoreMs: number | undefined;
 }
 
-/** Converts a restorer's plan into the console's preview, with the equivalent command. */
+/** Converts a restore plan from the restorer service into the console's preview. The preview includes the equivalent command. */
 export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, ...reach }: PlanContext): RestorePlan {
   const { revision, timeline } = plan;
   const { token = newClusterToken() } = order;
@@ -71,7 +71,8 @@ export function summarizePlan(
   expectedMs: number | undefined,
 ): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, freshness, bumped } = plan;
-  // Hide two warnings about fields of the NATS request, because the page has its own form for the members.
+  // Hide two warnings that refer to fields of the NATS request. They do not apply to the console, where the user enters the members in a
+  // form.
   const isShown = (_: unknown, index: number): boolean =>
     !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
   return {
@@ -96,7 +97,7 @@ export function equivalentCommand(
   { flags, nats }: CommandReach,
 ): string[] {
   if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
-  // A restorer writes a snapshot file into a new directory, but the command writes it into the current directory.
+  // The restorer service writes a snapshot file into a new directory, whereas the CLI command writes it into the current directory.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
   return restoreCommandWords(flags, { ...request, ...file });
 }

@@ -10,8 +10,8 @@ import { requestPacked, unpack } from './packed-answer.ts';
 /** The bytes reserved for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
 /**
- * The NATS connections on which a restorer has responded before. On such a connection, a "no responders" error means that the restorers are
- * restarting, and not that they have no etcd credentials.
+ * The NATS connections on which the restorer service has responded at least once. A "no responders" error usually means that the service
+ * has no etcd credentials. On these connections, it means that the service is restarting.
  */
 const answered = new WeakSet<Bus>();
 
@@ -63,7 +63,8 @@ export class RemoteLive implements Live {
   }
 
   /**
-   * Watches a prefix by polling. Restorers keep no watch open between requests, so each request continues where the last response ended.
+   * Watches a key prefix by polling. The restorer service keeps no watch open between requests, so each request continues where the
+   * previous response ended.
    */
   async *watch({ prefix, after, signal }: EventStreamStart & { prefix: string }): AsyncGenerator<ChangesEvent> {
     let position = after;
@@ -94,7 +95,7 @@ export class RemoteLive implements Live {
 
   readonly running: RunningKeys = {
     revision: async () => await this.#revision(),
-    // A fleet does not need this method, because its watcher has already compared the cluster's keys with the backups.
+    // A fleet does not need this method, because the watcher service has already compared the cluster's keys with the backups.
     readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
   };
 

@@ -22,8 +22,8 @@ export class RecentActions implements AuditTrail {
   #sequence = 0;
 
   add(line: AuditLine): void {
-    // Skip an entry that repeats the previous one. A page polls a key's value every few seconds, and anyone can send requests that are
-    // rejected. Such repeats must not push other entries out of the log.
+    // Skip an entry that repeats the previous entry, so that repeats do not push other entries out of the log. Repeats are common, because
+    // a page polls a key's value every few seconds, and anyone can send requests that get rejected.
     const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
     if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
     if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;
@@ -38,7 +38,7 @@ export class RecentActions implements AuditTrail {
   }
 }
 
-/** The route of the audit log. An admin of only some clusters sees the actions on those clusters, and all sign-ins. */
+/** The route of the audit log. A user who administers only some clusters sees the actions on those clusters, plus all sign-ins. */
 export function auditRoutes(trail: AuditTrail): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(

@@ -4,12 +4,12 @@ export function basePathOf(url: string | undefined): string {
 }
 
 /**
- * Matches the gateway's own paths. The base path must not be removed from them even if they start with it, as they do if the base path is
- * `/api`.
+ * Matches the gateway's own routes, from which the base path must never be stripped. This matters if the base path is a prefix of these
+ * routes, such as `/api`.
  */
 const OWN = /^\/(?:api\/v1\/|sign-in\/oidc)/;
 
-/** Removes the base path from a request's URL. Some proxies remove the base from a request, and others pass it on. */
+/** Removes the base path from a request's URL if it is present. Some proxies strip the base path, and others do not. */
 export function withoutBase(url: string, base: string): string {
   if (base === '' || !url.startsWith(base) || OWN.test(url)) return url;
   const rest = url.slice(base.length);

@@ -92,7 +92,7 @@ export function clusterRoutes(
       },
       async ({ params, headers }) => {
         const job = await callApi(bus, 'job', { id: params.task }, { answer: jobAnswerSchema });
-        // The permission was checked only for the cluster in the URL, so tasks of other clusters stay hidden.
+        // Hide the tasks of other clusters, because the user's permission was checked only for the cluster in the URL.
         if (job.cluster !== params.cluster) return { state: 'unknown' as const };
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
@@ -119,7 +119,8 @@ export function clusterRoutes(
 
 function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsyncZod {
   return async (app) => {
-    // Only a server shutdown cancels the wait, so that the backup is pinned under its name even if the browser disconnects.
+    // Keep waiting for the snapshot even if the browser disconnects, so that it still gets pinned (protected from deletion) under the
+    // requested name. Only a server shutdown cancels the wait.
     const closing = new AbortController();
     app.addHook('preClose', async () => closing.abort());
     app.post(

@@ -14,8 +14,8 @@ declare module 'fastify' {
 
 export interface StreamEvent {
   /**
-   * The position of this event in the stream. A browser that reconnects sends the last position that it received, which the source gets as
-   * `after`.
+   * The position of this event in the stream. When a browser reconnects, it sends the position of the last event that it received. That
+   * position is passed to the event source as `after`.
    */
   id?: string | undefined;
   /** The event name. The default is `message`. */
@@ -47,8 +47,8 @@ const STREAMS_MAX = 24;
 const openStreams = new WeakMap<Session, number>();
 
 /**
- * Responds with server-sent events. The next event is taken from `read` only after the browser has received the previous one, so a slow
- * client slows down the source. The source must therefore wait, or limit its buffer. If the source fails, a final `problem` event is sent.
+ * Responds with server-sent events. The next event is taken from `read` only after the browser has received the previous event. `read` must
+ * therefore be able to wait for a slow client, or limit its own buffer. If `read` fails, a final `problem` event is sent.
  * @throws HttpProblem TOO_MANY_STREAMS
  */
 export function sendEvents(

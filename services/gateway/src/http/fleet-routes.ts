@@ -16,7 +16,9 @@ import type { RefusalCode } from './refusal.ts';
 /** The running fleet behind a gateway. */
 export interface FleetConnection {
   bus: Bus;
-  /** The NATS connection of a user who may request reads and writes on running clusters. It is absent by default, and may be set later. */
+  /**
+   * The NATS connection that has permission to request reads and writes on running clusters. It is absent by default, and may be set later.
+   */
   writer?: Bus | undefined;
   /** The error to return if a request needs a running cluster and there is no `writer`. */
   absence?: RefusalCode;

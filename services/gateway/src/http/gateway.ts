@@ -155,8 +155,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 /**
- * Returns access to the running clusters. If this process has no direct connection to a cluster, it goes through the fleet's restorers,
- * provided that this is allowed. The NATS connection to the restorers may be added to `fleet` later.
+ * Returns access to the running clusters. If this process has no direct connection to a cluster, it sends its requests through the fleet's
+ * restorer service. That requires the NATS connection `fleet.writer`, which may be set later.
  */
 function liveClusters(own: ReadonlyMap<string, LiveCluster>, fleet: FleetConnection | undefined): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};

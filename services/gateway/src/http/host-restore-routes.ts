@@ -18,7 +18,9 @@ type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nat
   planTimeoutMs: number;
 };
 
-/** The routes of a restore in which the restorer on each member's host writes that member's data directory. */
+/**
+ * The routes that restore a cluster in place. Each member's data directory is written by a restorer service that runs on the member's host.
+ */
 export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsyncZod {
   const { bus, reads, planTimeoutMs } = options;
   return async (app) => {
@@ -32,7 +34,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
         },
       },
       async ({ params: { cluster }, body: order }) => {
-        // Each host gets its own plan request, which also shows whether its restorer runs.
+        // Request a restore plan from each host separately. This also tests that the restorer service is running on each host.
         const plans = order.hosts.map(async (host) => {
           const request = hostPlanRequest(cluster, order, host);
           return await callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: planTimeoutMs });

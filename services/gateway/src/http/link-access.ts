@@ -27,9 +27,9 @@ export class LinkAccess implements Access {
   }
 
   /**
-   * Rejects DNS rebinding and requests from other pages. An unknown Host header means that another site has pointed its host name at this
-   * machine. Sec-Fetch-Site reveals requests from pages on other ports of this machine. Browsers send the console's cookie with those
-   * requests, too.
+   * Rejects DNS rebinding and requests from other web pages. An unknown Host header means that another site has pointed its host name at
+   * this machine. Sec-Fetch-Site reveals requests from pages on other ports of this machine. These must be rejected, because browsers
+   * attach the console's cookie to them.
    */
   checkOrigin({ headers }: FastifyRequest): void {
     const name = (headers.host ?? '').replace(/:\d+$/, '').toLowerCase();

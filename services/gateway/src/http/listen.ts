@@ -58,13 +58,17 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
 
 interface FollowOptions {
   /**
-   * Called once per cause if the renewed TLS files cannot be used. The server then keeps the old certificate, which will eventually expire.
+   * Called if the renewed TLS files cannot be used, once for each distinct cause. The server keeps using the old certificate, which will
+   * eventually expire.
    */
   onFailure?: ((error: unknown) => void) | undefined;
   everyMs?: number;
 }
 
-/** Uses renewed TLS files for new connections. If the certificate and key do not match yet, because only one was written, it retries. */
+/**
+ * Reloads renewed TLS files, and uses them for new connections. If the certificate and key do not match because only one file has been
+ * updated so far, it tries again later.
+ */
 export function followTlsFiles(
   server: Server,
   files: TlsFiles,
