@@ -142,7 +142,7 @@ export function Sizes(props: SizesProps): ReactNode {
   const texts = useClusterTexts();
   // Show nothing for a cluster that has never responded.
   if (members.length === 0 && props.databaseBytes === undefined && alarms.length === 0) return null;
-  // Both figures are those of the largest database, which reaches the quota first.
+  // Show the sizes of the member with the largest database, because that member reaches the quota first.
   const [largest] = members.toSorted((left, right) => (right.databaseBytes ?? -1) - (left.databaseBytes ?? -1));
   const { databaseBytes = props.databaseBytes, inUseBytes } = largest ?? {};
   const freeBytes = databaseBytes === undefined || inUseBytes === undefined ? 0 : databaseBytes - inUseBytes;

@@ -20,8 +20,8 @@ export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level 
 }
 
 /**
- * Chooses the headline of a cluster. As in `status`, the result is `well` only if the health checks have passed. Having no reported
- * problems is not enough.
+ * Chooses the headline of a cluster's page. As in `etcd-ops status`, the result is `well` (healthy) only if the health checks have passed.
+ * An empty list of problems is not enough.
  */
 export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts): Safety {
   if (Object.values(invariants).includes('no')) return 'at-risk';

@@ -12,7 +12,7 @@ import { tasksByCause, type ListedTask } from '../problems/causes.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** The name that `init` gives its off-site copy. The user did not choose it, so it is not shown. */
+/** The name that `etcd-ops init` gives to the off-site copy. The console hides this name, because the user did not choose it. */
 const OFFSITE = 'offsite-copy';
 
 /** Lists a cluster's tasks, with a button that starts a test restore. */

@@ -14,7 +14,7 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
   isUnknown: boolean;
   /** Whether the console's own first poll is still pending. */
   isAsking: boolean;
-  /** The problems that the console's own poll has found since the watcher's last poll. */
+  /** The problems that the console found by polling etcd itself, after the watcher service's most recent poll. */
   problems: readonly HealthProblem[];
 }
 
@@ -34,8 +34,8 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
   // A status below 500 means that the request was rejected, not that the members are down.
   const hasFailed = live.error instanceof ApiProblem && live.error.problem.status >= 500;
   const problems = (live.isOld ? undefined : live.data?.problems?.[language]) ?? [];
-  // A fault that the console has found is shown only until the watcher service has polled too. If the watcher does not see the fault, the
-  // cause is the connection between the console and etcd.
+  // Show a fault that the console has found only until the watcher service polls etcd again. If the watcher does not see the fault, then
+  // the fault lies in the connection between the console and etcd.
   const faults = hasFailed ? 'request' : problems.map(({ id }) => id).join();
   const noticedMs = useMemo(() => (faults === '' ? 0 : Date.now()), [faults]);
   const isNews = noticedMs > watchedMs;

@@ -16,15 +16,15 @@ import { undoHref, accidentOrDeletion, wordsOf, type Deletion } from './use-dele
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
 /**
- * How long after a deletion the banner checks for PersistentVolumes whose data is at risk. Each check computes an undelete plan, and after
- * this time the provisioner has already deleted such volumes.
+ * How long after a deletion the banner checks for PersistentVolumes whose data is at risk. Each check has to plan an undelete. Later checks
+ * would be useless, because the storage provisioner has deleted the volumes by then.
  */
 const VOLUMES_MS = 60 * MINUTE_MS;
 
 /**
- * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, which protects the state before the deletion
- * from retention. Releasing that pin removes the alarm from the banner. A group of related deletions, called an accident, is shown on one
- * line.
+ * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, which keeps the state before the deletion
+ * restorable. Releasing that pin removes the alarm from the banner. Related deletions are grouped on one line. The code calls such a group
+ * an accident.
  */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();

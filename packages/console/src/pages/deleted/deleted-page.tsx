@@ -17,7 +17,7 @@ const LIMIT_MAX = 1_000;
 
 type Span = 'day' | 'week' | 'all';
 
-/** Lists the deletions in the backups, newest first, each with a link to its undelete plan. */
+/** Lists the deletions found in the backups, newest first. Each has a link to a preview of undeleting its keys. */
 export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPlace; timeline: Timeline }): ReactNode {
   const common = useTexts();
   const texts = useDeletedTexts();

@@ -9,7 +9,10 @@ const MINUTE_MS = 60_000;
 
 export type PinLabel = (pin: Pick<Timeline['pins'][number], 'name' | 'reason' | 'alarm'>) => string;
 
-/** Fetches the deletions since the oldest alarm that has a pin. Without such a pin, it sends no request. */
+/**
+ * Fetches the deletions since the oldest deletion alarm whose revision is still pinned (protected from retention). If no alarm has a pin,
+ * it sends no request.
+ */
 export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQueryResult<Deleted> {
   const times = timeline.pins.flatMap(({ alarm }) => (alarm === undefined ? [] : [Date.parse(alarm.time)]));
   const query =
@@ -18,9 +21,9 @@ export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQuery
 }
 
 /**
- * Returns a function that labels a pin. A pin that an alarm created is labelled with what was deleted, because its stored reason is English
- * only and has just the id of the deletion. If what was deleted is unknown, for example without the private key, the label has the time of
- * the deletion.
+ * Returns a function that labels a pin (a revision protected from retention). If a deletion alarm created the pin, the label says what was
+ * deleted. The pin's stored reason is not used, because it is in English only and contains just the deletion's id. If the deleted keys are
+ * unknown, for example because the private key is missing, the label gives the time of the deletion.
  */
 export function usePinLabel(cluster: string, timeline: Timeline): PinLabel {
   const texts = useTexts();

@@ -9,7 +9,7 @@ import type { Burst } from '../timeline/use-activity.ts';
 const DEFAULT_REGISTRY = '/registry';
 
 export type Deletion = Deleted['deletions'][number] & {
-  /** For an accident (a group of related deletions), the deletion after which it is named. */
+  /** For a group of related deletions (an accident), the deletion that gives the group its name. */
   part?: NamedDeletion;
 };
 
@@ -51,14 +51,16 @@ export function accidentOrDeletion(deletion: Deletion): Deletion {
     : { ...rest, ...accident, accident, part: { ...deletion, moreDeletions: accident.parts - 1 } };
 }
 
-/** Returns the URL of the plan that undoes a deletion. `present` is the number of the cluster's current timeline. */
+/**
+ * Returns the URL of the page that previews undoing a deletion. `present` is the number of the cluster's current backup history (timeline).
+ */
 export function undoHref(cluster: string, present: number, { id, revision, timeline = present }: Deletion): string {
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
 
 /**
- * How far before a spike of deletions on the chart (a burst) to look for the matching deletion. A deletion has the time of its first
- * change, which may be shortly before its bar in the chart.
+ * How far back to search for the deletion that caused a spike (a burst) on the chart. A deletion is dated by its first deleted key, which
+ * may be shortly before the spike.
  */
 const EARLIER_MS = 60_000;
 

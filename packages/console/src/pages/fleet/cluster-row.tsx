@@ -38,9 +38,9 @@ export const COLUMNS = [
   'labels',
   'step',
 ] as const;
-/** Maximum number of problems in a row. The cluster's page shows all. */
+/** The maximum number of problems shown in a cluster's table row. The cluster's own page shows all of its problems. */
 const PROBLEMS_MAX = 4;
-/** A newest backup older than this is highlighted as late. */
+/** A cluster's backups are highlighted as late if the newest backup is older than this. */
 const LATE_MS = 5 * 60_000;
 const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
 

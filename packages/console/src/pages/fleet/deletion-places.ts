@@ -1,17 +1,21 @@
 import type { ClusterProblem, Selection } from '@etcd-ops/http-api';
 import type { Place } from '../base/place.ts';
 
-/** Returns two routes for a deletion alarm: the keys just before the deletion, and the plan that undoes it. */
+/**
+ * Returns two console routes for a deletion alarm. One shows the keys just before the deletion, and the other previews undoing the
+ * deletion.
+ */
 export function placesOfDeletion(
   cluster: string,
   { id, accident, what, name, revision, timeline }: NonNullable<ClusterProblem['deletion']>,
 ): { keys: Place; undelete: Place } {
   const before = { cluster, at: `${revision}@${timeline}` };
   const where: Selection = what === 'namespace' ? { namespace: name } : { prefix: name };
-  // Undo the whole accident (a group of related deletions), if there is one. A single namespace is selected by name instead of by id.
+  // If the deletion belongs to a group of related deletions (an accident), undo the whole group. Otherwise, a deleted namespace is selected
+  // by its name instead of by the deletion's id.
   const deletion = accident ?? (what === 'namespace' ? undefined : id);
   const undone: Selection = deletion === undefined ? where : { deletion };
-  // A CRD is named `widgets.example.com`, and its objects are in a folder `widgets`. The search finds both.
+  // For a deleted CRD such as `widgets.example.com`, search for `/widgets`. That matches both the CRD and the key prefix of its objects.
   const shown = what === 'definition' ? { find: `/${name.split('.')[0]}` } : { select: JSON.stringify(where) };
   return {
     keys: { page: 'keys', ...before, ...shown },

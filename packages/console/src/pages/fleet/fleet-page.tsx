@@ -76,7 +76,7 @@ function Board(props: {
   const { clusters, shared, asOf } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
-  // The filter is kept in the URL, so that it survives a reload and a visit to one cluster.
+  // Keep the filter in the URL, so that it survives a reload, or opening a cluster's page and coming back.
   const { find: typed = '', state } = usePlace();
   const filter = FILTERS.find((one) => one === state) ?? 'all';
   const show = (words: string, only: Filter): void =>

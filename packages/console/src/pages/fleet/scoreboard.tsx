@@ -32,7 +32,7 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
   const [isInteracting, setIsInteracting] = useState(false);
   const ordered = useSteadyOrder(clusters, isInteracting);
   const rows = useMemo(() => rowsOf(ordered), [ordered]);
-  // Measure the offset again when the shared problems change, because they are above the list and move it.
+  // Measure the table's offset again when the problems shared by several clusters change. They are shown above the table, and move it.
   useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
   const virtual = useVisibleRows(rows, top);
   const { current, setCurrent, onKeyDown } = useArrowKeys(rows, {

@@ -4,8 +4,8 @@ import { shortTime } from '../base/times.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
 /**
- * The cluster states that are shown instead of a deletion alarm. In these states, either keys cannot be undeleted, or most keys are gone
- * anyway.
+ * The cluster states that take precedence over a deletion alarm in the fleet table. In these states, either keys cannot be undeleted, or
+ * most keys are gone anyway.
  */
 const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
   'no-quorum',

@@ -33,8 +33,8 @@ export function useBrowsing(place: Place): Browsing {
   const { text, setText, inValues, setInValues } = useSearch(place.cluster);
   useEffect(() => {
     if (place.page !== 'keys' || place.find === undefined) return;
-    // Move the search text from the URL into the search field. The user may switch to searching in values, and such a text may be secret,
-    // so it must not stay in the URL.
+    // Move the search text from the URL into the search field. It must not stay in the URL, because the user may switch to searching in
+    // values, where the search text may be secret.
     setText(place.find);
     setInValues(false);
     adjust({ ...place, find: undefined });

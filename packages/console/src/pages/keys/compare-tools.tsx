@@ -32,8 +32,8 @@ export function CompareTools(props: { place: ClusterPlace; at: string; since: Mo
 }
 
 /**
- * Shows which backup represents "now" in a comparison, and offers a newer one. The backup does not contain later writes, such as an
- * undelete.
+ * Shows which backup represents "now" in a comparison, and offers to switch to a newer backup. This matters because the comparison misses
+ * all writes made after that backup, such as an undelete.
  */
 export function WhichNow(props: { cluster: string; now: string; onNewest: (() => void) | undefined }): ReactNode {
   const { cluster, now, onNewest } = props;

@@ -16,8 +16,8 @@ const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
 /**
- * The keys or folders from the URL ("targets") that the user has since navigated away from. When the tree reloads, it does not expand to
- * them again.
+ * The keys or folders that the URL selected ("targets"), and that the user has since navigated away from. When the tree reloads, it does
+ * not expand to show them again.
  */
 const DISMISSED_TARGETS = new WeakSet<object>();
 
@@ -114,7 +114,7 @@ function useRows(
   };
   const addCounts = async (folder: TreePart): Promise<void> => {
     const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
-    // Stop if the user has switched to another tree. That tree now controls which folder is chosen.
+    // Stop if the user has switched to another key tree, so that this tree does not change the selected folder.
     if (!isShown.current) return;
     updateRows(tree, folder.parent, rows);
     chooseAgain(rows);

@@ -7,7 +7,7 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**
  * Shows progress while the server restores points in time for browsing, and then renders its children. The points in time are opened in the
- * given order. The newest should come first, because its restored database usually also contains the older revisions.
+ * given order. Put the newest point first, because the database restored for it usually also contains the earlier revisions.
  */
 export function Opened(props: {
   cluster: string;

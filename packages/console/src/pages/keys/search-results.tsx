@@ -40,7 +40,8 @@ export function SearchResults(props: {
   const keys = search.data?.pages.flatMap((page) => page.keys);
   const excerpts = new Map(search.data?.pages.flatMap((page) => page.excerpts ?? []).map((one) => [one.key, one]));
   const { hasNextPage, isFetching, fetchNextPage, error } = search;
-  // In a large cluster, the server ends each page of results after a time limit, often without a match. So fetch the next page.
+  // Fetch the next page of results automatically. The server limits the time that it spends on each page, so in a large cluster many pages
+  // have no match.
   const goesOn = hasNextPage && !isFetching && error === null && (keys?.length ?? 0) < FIRST_FOUND;
   useEffect(() => {
     if (goesOn) void fetchNextPage();

@@ -29,7 +29,10 @@ export function targetOf({
   }
 }
 
-/** Returns the tree view, by object or by key, that is sure to contain the target. Returns undefined if either may. */
+/**
+ * Returns the tree view, by Kubernetes object or by raw key, that is certain to contain the target. Returns undefined if the target could
+ * be in either view.
+ */
 export function treeFor(target: TreeTarget): 'object' | 'key' | undefined {
   if ('namespace' in target) return 'object';
   return 'key' in target && USUAL_REGISTRY.test(target.key) ? undefined : 'key';

@@ -185,7 +185,7 @@ function Changes({ changes }: { changes: readonly FieldChange[] }): ReactNode {
   );
 }
 
-/** Returns the note for a comparison in which one side is missing, or both sides are equal. */
+/** Returns the note to show instead of a diff if the key is missing at one of the two points in time, or if its values are equal. */
 function noteOf(
   { value, since }: Value,
   isEqual: boolean,

@@ -11,7 +11,10 @@ import { LastChangeLink } from '../rollback/rollback-link.tsx';
 import { useLiveTexts } from './live-texts.ts';
 import { livePath } from './use-live.ts';
 
-/** How often the cluster's timeline is fetched. This can be rare, because only a restore changes the timeline. */
+/**
+ * How often the page checks which backup history (timeline) the cluster is on. The interval can be long, because only a restore starts a
+ * new timeline.
+ */
 const TIMELINE_MS = 30_000;
 
 interface LiveHistoryProps {
@@ -28,8 +31,8 @@ interface LiveHistoryProps {
 }
 
 /**
- * The versions of a key that etcd still has, and those of the backups. Clicking a version that etcd still has compares it with the current
- * value. Any other version opens in the backups.
+ * Lists the versions of a key from both etcd and the backups. Clicking a version that etcd has not compacted compares it with the current
+ * value. Clicking any other version opens it in the backup browser.
  */
 export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   const { place, name, current, compared, hasBackups, reveals, onCompare } = props;
@@ -42,8 +45,8 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     staleTime: Infinity,
   });
   const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
-  // If the backups have versions that are not loaded yet, hide etcd's versions from before the oldest loaded one. Otherwise the merged list
-  // would have holes.
+  // The versions from the backups are loaded page by page. While more pages remain, hide etcd's versions that are older than the oldest
+  // loaded version. Otherwise the merged list would have holes.
   const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
   const versions = mergeVersions(
     data?.versions.filter(({ revision }) => revision >= oldest) ?? [],
@@ -51,7 +54,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   );
   const choose = (version: Version): void => {
     if (version.revision === current) return onCompare(undefined);
-    // Timeline 0 marks a version that came from etcd, so there is no backup to open.
+    // A timeline number of 0 means that the version came from etcd instead of the backups, so there is no backup to open.
     if (version.action === 'deleted' && version.timeline === 0) return onCompare(undefined);
     if (version.action !== 'deleted' && data?.versions.some(({ revision }) => revision === version.revision) === true) {
       return onCompare(version.revision);
@@ -89,11 +92,14 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
 }
 
 interface StoredHistory extends StoredVersions {
-  /** Whether the backups belong to another timeline, in which the same revision numbers mean different states. */
+  /**
+   * Whether the backups belong to a different history (timeline) than the running cluster. Equal revision numbers then refer to different
+   * data.
+   */
   isOther: boolean;
 }
 
-/** Reads the versions of a key in the backups, if the running cluster is on the same timeline. */
+/** Reads the versions of a key from the backups, provided that the backups and the running cluster share the same history (timeline). */
 function useStoredHistory(
   cluster: string,
   { name, hasBackups, reveals }: Pick<LiveHistoryProps, 'name' | 'hasBackups' | 'reveals'>,

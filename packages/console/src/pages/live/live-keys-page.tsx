@@ -40,7 +40,8 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
-    // Ask about unsaved text here. The automatic check runs only when the URL changes, and a new key is not in the URL.
+    // Ask for confirmation before discarding unsaved text. The automatic check runs only when the URL changes, and the form for a new key
+    // is not part of the URL.
     if (newKey !== undefined && !mayLeave()) return;
     setNewKey(undefined);
     go({ ...place, key: chosen });

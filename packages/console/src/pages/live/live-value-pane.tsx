@@ -98,7 +98,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
   );
 }
 
-/** Polls the current value, and fetches one older version once. */
+/** Polls a key's current value. If an earlier version is chosen for comparison, it also fetches that version, once. */
 function useLiveValue(
   path: string,
   name: string,

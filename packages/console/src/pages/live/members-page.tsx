@@ -13,7 +13,7 @@ import { withLastAnswers } from './last-answers.ts';
 import { useAdminTexts } from './admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
-/** The kinds of advice that are shown in addition to the problems, because they say something that the problems do not. */
+/** The kinds of advice that are shown next to the list of problems, because they add information that the list does not have. */
 const BESIDE_PROBLEMS = new Set([
   'access',
   'split',
@@ -31,7 +31,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   const { cluster } = place;
   const clusterTexts = useClusterTexts();
   const { data, error, refetch, dataUpdatedAt, isOld } = useMembers(cluster);
-  // A fleet's watcher knows when a member stopped responding, even if this page was not open then.
+  // In a fleet, the watcher service knows when a member stopped responding, even if this page was not open at the time.
   const isFleet = useClusters().data?.some(({ source }) => source === 'fleet') === true;
   const { data: watched } = useClusterState(cluster, isFleet);
   if (data === undefined) return <PendingPage title={texts.members} error={error} onRetry={() => void refetch()} />;

@@ -40,8 +40,8 @@ export function NowStrip(props: {
   const newer = shown === undefined ? 0 : newest - shown.revision;
   const queries = useQueryClient();
   const answersMs = useOldestAnswer();
-  // Determine the age of the shown data. On the members page, ignore the poll for the current revision, because that poll fails without a
-  // quorum. On other pages, the keys count as current while the poll finds no newer revision.
+  // Determine the age of the data on the page. The console polls etcd's current revision, and the keys are up to date as long as that
+  // revision is unchanged. The members page ignores that poll, because it fails without a quorum.
   const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
   const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);

@@ -20,7 +20,8 @@ export function useLive(cluster: string): Repeated<LiveState> {
     queryFn: async () => await ask<LiveState>(livePath(cluster)),
     refetchInterval: ({ state }) => (state.data?.state === 'none' ? askAgainMs(state.data) : LIVE_MS),
     refetchOnWindowFocus: true,
-    // Do not cache the response: keys are read at its revision, which would be outdated at a later visit.
+    // Do not cache the response. The page reads keys at the revision in the response, and a cached revision would be outdated on a later
+    // visit.
     gcTime: 0,
   });
   return useRepeated(query);

@@ -20,6 +20,7 @@ export function useModal(onEnd: () => void): Modal {
     ref.current?.close();
     onEnd();
   };
-  // Escape can close a dialog without a `cancel` event, if the user has not interacted with the page since the last such event.
+  // Handle `close` as well as `cancel`. Pressing Escape skips the `cancel` event if the user has not interacted with the page since the
+  // previous `cancel` event.
   return { dialog: { ref, onCancel: close, onClose: onEnd }, close };
 }

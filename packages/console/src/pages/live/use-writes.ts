@@ -32,7 +32,7 @@ export interface Writes {
 export function useWrites(cluster: string): Writes {
   const texts = useLiveTexts();
   const queries = useQueryClient();
-  // A copy of the notice is kept in the browser's history, so that undo still works after a reload.
+  // Keep a copy of the notice in the browser's history, so that the user can still undo the write after a reload.
   const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
   const setNotice = (newNotice: Notice | undefined, undo: Notice['undo'] = []): void => {
@@ -84,8 +84,8 @@ export function useWrites(cluster: string): Writes {
 }
 
 /**
- * Prepares an undo for storage in the browser, which must not store etcd values. Each value is replaced with the revision at which it can
- * be read from etcd.
+ * Removes the etcd values from the changes that would undo a write, so that these changes can be stored in the browser. Each value is
+ * replaced with a revision at which it can be read from etcd.
  */
 function withoutValues(undo: readonly LiveChange[], writtenAt: number): LiveChange[] {
   return undo.map((change) => (change.put === undefined ? change : { ...change, put: { revision: writtenAt - 1 } }));

@@ -8,8 +8,8 @@ import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
 /**
- * Returns the advice for an unreachable server. A user with a one-time link started the server and can check it. Other users must ask an
- * admin.
+ * Returns the advice to show when the console's server is unreachable. A user who came with a one-time link started the server, and can
+ * check it. Other users must ask an admin.
  */
 export function useNoAnswerRemedy(): string {
   const texts = useTexts();
@@ -17,8 +17,8 @@ export function useNoAnswerRemedy(): string {
 }
 
 /**
- * Returns whether an error only means that the private key is missing. That is not shown as a failure, because many installations keep the
- * key elsewhere on purpose.
+ * Returns whether an error only means that the private key for decrypting backups is missing. That is not shown as a failure, because many
+ * installations keep the key elsewhere on purpose.
  */
 export function lacksKey(error: Error | null): boolean {
   return error instanceof ApiProblem && error.problem.code === 'IDENTITY_MISSING';

@@ -22,8 +22,8 @@ export function keepFocus(root: HTMLElement): void {
   addEventListener('focusout', ({ relatedTarget }) => {
     if (relatedTarget !== null || !document.hasFocus()) return;
     const left = last;
-    // Check again later, because browsers also send this event for an element that is about to be removed. If the element still exists
-    // then, the user clicked on the background.
+    // Check again later, because browsers also send this event when an element is about to be removed. If the element still exists at that
+    // time, it lost the focus because the user clicked the background.
     setTimeout(() => {
       const stays = left?.isConnected === true && !left.matches(':disabled') && document.activeElement !== left;
       if (stays && last === left) last = undefined;

@@ -14,7 +14,7 @@ import { Icon } from './icon.tsx';
 
 const OTHER_LANGUAGE = { en: 'zh', zh: 'en' } as const;
 
-/** The tabs. Those needed in an emergency come first, because a phone shows only the first few. */
+/** The tabs of the top bar. The tabs needed in an emergency come first, because a phone has space for only a few. */
 const TABS = [
   'timeline',
   'backups',
@@ -66,8 +66,8 @@ export function TopBar(props: {
     name: names[page],
     place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
-  // Add the audit log tab for a single cluster. In a fleet, that tab is beside the cluster list instead. A session from a one-time link
-  // gets no tab, because its only user can read the log in the terminal.
+  // If the console serves a single cluster, add the audit log tab here. In a fleet, that tab is beside the cluster list. A session opened
+  // with a one-time link gets no audit log tab, because its user can read the log in the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }

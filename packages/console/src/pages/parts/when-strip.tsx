@@ -65,7 +65,10 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   );
 }
 
-/** The bar above the keys of the newest backup, shown if the running cluster is unreachable. It links back to the chosen point in time. */
+/**
+ * The bar that is shown when the running cluster is unreachable, and the page shows the newest backup instead. It has a link back to the
+ * point in time that the user had chosen.
+ */
 export function StoredNowStrip(props: { place: Place; newest: Point; last: Moment | undefined }): ReactNode {
   const { place, newest, last } = props;
   const { language } = usePreferences();
@@ -94,7 +97,9 @@ const WRITES_PX = 18;
 const DELETES_PX = 10;
 const CALM_MS = 400;
 
-/** A small chart of the writes and deletes in the hour around the point in time, or in a shorter span if the backups are younger. */
+/**
+ * A small chart of the writes and deletes in the hour around the point in time. The span is shorter if the backups cover less than an hour.
+ */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // Load the chart only after the page's other requests have finished, because they read the same backups.
   const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });

@@ -1,12 +1,15 @@
 import type { ClusterProblem, ClusterTask, FleetCluster } from '@etcd-ops/http-api';
 
-/** Maximum number of shared problems above the fleet table. The others stay in the rows of their clusters. */
+/**
+ * The maximum number of problems that are shown above the fleet table because several clusters share them. Further problems are shown in
+ * each cluster's table row.
+ */
 const SHARED_MAX = 3;
 
 /** A problem that several clusters have for the same cause. Its details are those of the first cluster. */
 export type SharedProblem = ClusterProblem & { clusters: readonly string[] };
 
-/** Keeps one problem for each cause. For example, all tasks that fail because of one store count once. */
+/** Keeps one problem for each cause. For example, if several tasks fail because of the same backup store, only one problem remains. */
 export function oncePerCause(problems: readonly ClusterProblem[]): ClusterProblem[] {
   return problems.filter(
     ({ group }, index) => group === undefined || problems.findIndex((one) => one.group?.key === group.key) === index,
@@ -32,7 +35,7 @@ export function sharedProblems(clusters: readonly Pick<FleetCluster, 'name' | 'p
 /** A task in a list. `isRepeated` means that the previous task in the list failed with the same error. */
 export type ListedTask = ClusterTask & { isRepeated?: boolean };
 
-/** Reorders tasks so that those with the same error directly follow the first of them. */
+/** Reorders tasks so that tasks with the same error are adjacent. Each group takes the position of its first task. */
 export function tasksByCause<Task extends ClusterTask>(tasks: readonly Task[]): (Task & ListedTask)[] {
   const groups = new Map<unknown, (Task & ListedTask)[]>();
   for (const task of tasks) {

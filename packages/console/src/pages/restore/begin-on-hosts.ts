@@ -3,7 +3,10 @@ import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost }
 /** Sends a request about the cluster to the HTTP API. */
 export type Send = <Answer>(route: string, body: object) => Promise<Answer>;
 
-/** The restore request for one member. It has an id if it was accepted, an error if it was rejected, and neither while pending. */
+/**
+ * The restore request for one member. It has an id if it was accepted, and an error if it was rejected. While it is pending, it has
+ * neither.
+ */
 export interface HostStart {
   host: RestoreHost;
   id?: string;
@@ -21,20 +24,21 @@ export async function planOn(send: Send, order: HostRestoreOrder): Promise<HostR
   return await send<HostRestorePlan>('host-restore-plan', order);
 }
 
-/** Starts the restore of every member on its own host, at the revision and timeline of the plan that the user saw. */
+/** Starts the restore of every member on its own host. All members are restored to the point in time that the user saw in the preview. */
 export async function beginOnHosts(
   send: Send,
   order: HostRestoreOrder,
   { revision, timeline }: Pick<HostRestorePlan, 'revision' | 'timeline'>,
 ): Promise<Begun> {
-  // Plan again, because the revision bump (`continuesAt`) must also cover what clients have seen since the page showed the plan.
+  // Plan the restore again. Clients may have seen newer revisions since the preview, and the bumped revision (`continuesAt`) must be higher
+  // than those too.
   const plan = await planOn(send, { ...order, revision, timeline });
   const { initialCluster, hosts } = order;
   const starts = hosts.map(async (host) => await startOn(send, { plan, initialCluster }, host));
   return { plan, initialCluster, starts: await Promise.all(starts) };
 }
 
-/** Starts or retries the restore of one member. It uses the common plan, so that all members get the same data. */
+/** Starts or retries the restore of one member. All members use the same restore plan, so that they get the same data. */
 export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: RestoreHost): Promise<HostStart> {
   const { plan, initialCluster } = begun;
   const { revision, timeline, continuesAt, token } = plan;
@@ -50,8 +54,8 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
 }
 
 /**
- * Returns a member's host with the pool and directory that are currently in the form, because the user may have corrected them after a
- * failure.
+ * Updates a member's host settings from the form, because the user may have corrected them after a failure. The settings are the data
+ * directory and the pool, which is the name under which the host's restorer service takes requests.
  */
 export function correctedHost({ hosts }: Pick<HostRestoreOrder, 'hosts'>, host: RestoreHost): RestoreHost {
   return hosts.find(({ member }) => member === host.member) ?? host;

@@ -1,6 +1,6 @@
 /**
- * How long the download link of a snapshot file is shown. The server deletes the file an hour after it was last requested, so the link
- * expires a minute earlier.
+ * How long the download link of a snapshot file is shown. The server deletes the file an hour after it was last requested, and the link is
+ * removed one minute before that.
  */
 const KEPT_MS = 59 * 60_000;
 

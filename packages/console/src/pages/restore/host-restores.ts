@@ -29,7 +29,9 @@ export interface HostRestores {
   begin: UseMutationResult<Begun, Error, HostRestorePlan>;
   /** The restore that was started. It is kept when the user changes the wizard's answers. */
   begun: Begun | undefined;
-  /** Retries the restore of one member, to the same data as the others. It uses the pool and directory that are currently in the form. */
+  /**
+   * Retries the restore of one member, to the same revision as the other members. It uses the host settings that are currently in the form.
+   */
   again: (host: RestoreHost) => Promise<void>;
 }
 
@@ -64,8 +66,8 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
 }
 
 /**
- * Rebuilds the errors of restores after a page reload, because JSON keeps only the `problem` field of an error. A request that was pending
- * before the reload will never get a response.
+ * Recreates the error objects of a restore after a page reload, because JSON preserves only an error's `problem` field. A request that was
+ * still pending at the reload also gets an error, because its response will never arrive.
  */
 function revived(begun: Begun): Begun {
   const starts = begun.starts.map((start): HostStart => {

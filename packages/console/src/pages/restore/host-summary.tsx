@@ -18,8 +18,8 @@ export function HostSummary(props: {
   /** Another restore of this cluster is running. */
   isRunning: boolean;
   /**
-   * Whether the form is complete. It is false while the chosen point in time is unknown or the member list is invalid. The shown plan may
-   * then be for earlier input.
+   * Whether the form is complete. It is false while the chosen point in time is unresolved or the member list is invalid. In that case, the
+   * displayed restore plan may still reflect earlier input.
    */
   isReady: boolean;
   onAnother: () => void;

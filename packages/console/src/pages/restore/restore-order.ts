@@ -68,7 +68,7 @@ export function orderOf(
   };
 }
 
-/** Returns the kinds of restore to offer. `hasHosts` means that the members' hosts run restorers. */
+/** Returns the kinds of restore to offer. `hasHosts` means that the restorer service runs on the members' hosts. */
 export function choicesOf(hasHosts: boolean): readonly Wanted[] {
   return hasHosts ? ['all', 'hosts', 'one', 'file'] : ['all', 'one', 'file'];
 }
@@ -78,8 +78,9 @@ export function isWholeCluster(wanted: Wanted): boolean {
 }
 
 /**
- * Converts a restore request into one that runs on the members' hosts.
- * @param pools The restorer pool that the user entered for each member. A pool defaults to the name of its member.
+ * Converts a restore request into a request that restores each member on its own host.
+ * @param pools For each member, the name under which its host's restorer service takes requests, as entered by the user. It defaults to the
+ * member's name.
  */
 export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, string>): HostRestoreOrder {
   const { revision, timeline, isWatched, members } = order;

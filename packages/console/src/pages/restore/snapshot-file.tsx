@@ -29,7 +29,7 @@ export function SnapshotFile(props: {
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
   const watched = String(safeBump);
   const choice = `${at}/${watched}`;
-  /** The options for which the user pressed the button. After changing them, the user must press it again. */
+  /** The options that were selected when the user pressed the button. If the options change, the user must press the button again. */
   const [wanted, setWanted] = useState<string>();
   const isWanted = wanted === choice;
   if (wanted !== undefined && !isWanted) setWanted(undefined);

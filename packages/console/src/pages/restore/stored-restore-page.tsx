@@ -24,7 +24,10 @@ interface StoredRestoreProps {
   peers?: string | undefined;
 }
 
-/** The restore page for when no restorer can write data directories. It offers a snapshot file to download, or a command to run. */
+/**
+ * The restore page that is used when no restorer service can write data directories. It offers a snapshot file to download, or a command to
+ * run.
+ */
 export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
@@ -35,8 +38,8 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /**
-   * The point in time whose download has started. It stays fixed, because otherwise each new backup would start writing another snapshot
-   * file.
+   * The point in time whose download has started. It is stored so that it does not follow the newest backup. Otherwise each new backup
+   * would make the server write another snapshot file.
    */
   const [begun, setBegun] = useState<Point>();
   const [token] = useState(newClusterToken);
@@ -91,7 +94,7 @@ function newClusterToken(): string {
   return `restored-${crypto.getRandomValues(new Uint32Array(1))[0]!.toString(16).padStart(8, '0')}`;
 }
 
-/** Shows the plan, followed by the download for a snapshot file or by the command for data directories. */
+/** Shows the restore plan. Below it, shows either the download of a snapshot file or the command that restores data directories. */
 export function RestoreSummary(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
