@@ -17,8 +17,8 @@ import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, DEMO_TOKEN, type RunningEtcd, type Stage } from './stage.ts';
 
 /**
- * How many revisions the replacement cluster gets beyond the last captured revision of the lost cluster. The revision numbers then look
- * like a continuation, so only a comparison of the changes can detect the diverged history.
+ * How far the replacement cluster's revision is advanced beyond the lost cluster's last captured revision. The replacement then looks like
+ * a continuation of the lost cluster, so only comparing the changes can reveal the diverged history.
  */
 const REVISIONS_BEYOND = 60;
 const FORK_TIMEOUT_MS = 25_000;
@@ -112,14 +112,18 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
   return revision;
 }
 
-/** Waits until the watch resumes on either timeline, and until a second timeline has a full snapshot. */
+/**
+ * Waits until the watch has resumed. If the services have started a second backup history (timeline), also waits for its first full
+ * snapshot.
+ */
 async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
   const read = async (): Promise<number[]> => {
     const inventory = await readInventory(store, DEMO_CLUSTER);
     return inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
   };
-  // If the stream continues past the last captured revision without a new timeline, the two histories were wrongly joined.
+  // If the event stream continues past the last captured revision without starting a new timeline, the services have wrongly joined the two
+  // clusters' histories.
   const isDecided = (whole: number[]) =>
     whole.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
   return await readUntil(read, isDecided, { everyMs: POLL_PAUSE_MS, timeoutMs: FORK_TIMEOUT_MS });

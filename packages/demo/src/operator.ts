@@ -55,7 +55,8 @@ export class Operator {
   }
 
   /**
-   * Requests deltas until `revision` of the timeline is uploaded. One request may not be enough, because the watcher may still be behind.
+   * Requests deltas until `revision` is uploaded in the given backup history (`timeline`). One request may not be enough, because the
+   * watcher service may not have captured the revision yet.
    */
   async storeUpTo(timeline: number, revision: number): Promise<void> {
     const flush = async (): Promise<boolean> => {

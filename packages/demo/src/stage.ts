@@ -68,7 +68,7 @@ export class Stage implements AsyncDisposable {
     return join(this.root, 'backups');
   }
 
-  /** Directory that restores requested over NATS may write to. */
+  /** The directory into which the services may write restores that are requested over NATS. */
   get restored(): string {
     return join(this.root, 'restored');
   }

@@ -2,8 +2,12 @@ import { z } from 'zod';
 import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 
 /**
- * The permissions that a request may need. `see` covers states, key names and sizes, `read` covers values, and `read-secrets` the values of
- * Kubernetes Secrets. `operate` starts tasks such as backups, `write` changes keys, and `admin` covers users and settings.
+ * The permissions that a request may need:
+ * - `see` allows viewing status, key names and sizes.
+ * - `read` allows reading values, and `read-secrets` allows reading the values of Kubernetes Secrets.
+ * - `operate` allows starting tasks such as backups.
+ * - `write` allows changing keys.
+ * - `admin` allows access to users and settings.
  */
 export const rightSchema = z.enum(['see', 'read', 'read-secrets', 'operate', 'write', 'admin']);
 export type Right = z.infer<typeof rightSchema>;

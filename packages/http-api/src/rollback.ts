@@ -11,9 +11,9 @@ const { select, registryPrefix } = planRequestSchema.shape;
 const { release, lastChange } = rollbackRequestSchema.shape;
 
 /**
- * Request to plan a rollback, which returns the selected keys of a live cluster to their state at an earlier revision. It creates deleted
- * keys again, reverts changed ones and deletes newer ones. The fields that an undelete also has are described in the schemas of the
- * undelete.
+ * Request to plan a rollback, which returns the selected keys of a live cluster to their state at an earlier revision. A rollback recreates
+ * deleted keys, reverts changed keys, and deletes keys that were created later. Fields shared with an undelete are described in the
+ * undelete schemas.
  */
 export const rollbackPlanRequestSchema = z.strictObject({
   select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'Use undelete to undo a deletion'),

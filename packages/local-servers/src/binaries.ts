@@ -43,9 +43,9 @@ export function toolsDirectory(): string {
 }
 
 /**
- * Finds all programs with this name below the tools directory and in PATH, one per version, oldest first. The tests' bootstrap builds etcd
- * 3.6 and 3.7, versitygw and nats only where Go is installed. Those builds are included only with `withBuilt`, so that a test that does not
- * request a specific version does not depend on Go.
+ * Finds all programs with this name below the tools directory and in PATH, one per version, oldest first. Some programs (etcd 3.6 and 3.7,
+ * versitygw and nats) are built by the test setup, and only if Go is installed. They are included only with `withBuilt`, so that other
+ * tests do not depend on Go.
  */
 export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Binary[] {
   const directories = searchedDirectories(name, withBuilt);
@@ -65,8 +65,8 @@ export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Bina
 }
 
 /**
- * Returns the path of a program: the newest that matches `version` (`3.5`, `3.5.16`), or the newest of all. Returns undefined when there is
- * none; tests then skip with the reason from `missingBinary`.
+ * Returns the path of the newest installed program that matches `version`, such as `3.5` or `3.5.16`. Without `version`, all versions
+ * match. Returns undefined if there is no match. Tests then skip with the reason from `missingBinary`.
  */
 export function findBinary(name: BinaryName, version?: string): string | undefined {
   return newestBinary(name, version)?.path;

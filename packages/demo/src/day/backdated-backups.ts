@@ -19,7 +19,7 @@ import { DEMO_CLUSTER, type RunningEtcd, type Stage } from '../stage.ts';
 export const TIMELINE = 1;
 const NAMED = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
 
-/** Gives the demo a day of backups within seconds. It stores real snapshots and rows of an etcd, with made-up times. */
+/** Gives the demo a day of backups within seconds. It stores real snapshots and changes of an etcd, with made-up timestamps. */
 export class BackdatedBackups {
   readonly #store: LocalStore;
   readonly #live: RunningEtcd;
@@ -50,8 +50,8 @@ export class BackdatedBackups {
     const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
     const clusterId = BigInt(header.cluster_id).toString(16);
-    // Write the cluster record, as an uploader does before its first full snapshot. Otherwise the daemon would treat the missing record as
-    // lost.
+    // Write the record that describes the cluster, as the uploader service does before its first full snapshot. Without the record, the
+    // daemon would assume that it had been lost.
     const record = encodeClusterRecord({
       version: 1,
       kind: 'cluster',

@@ -37,7 +37,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   );
   const operator = new Operator(daemon.bus, DEMO_CLUSTER);
   await narrator.step({ en: 'Take a full snapshot of the current state', zh: '对当前状态做一次全量备份' }, async () => {
-    // Wait for capture to run, which shows that the services have started.
+    // Wait until etcd's changes are being captured, which shows that the services have started.
     await operator.leasesKnown(newest);
     await operator.takeFull();
   });

@@ -26,8 +26,8 @@ interface SummaryProps {
   /** Another restore of this cluster is running. */
   isRunning: boolean;
   /**
-   * Whether the form is complete. It is false while the chosen point in time is unknown or the member list is invalid. The shown plan may
-   * then be for earlier input.
+   * Whether the form is complete. It is false while the chosen point in time is unresolved or the member list is invalid. In that case, the
+   * displayed restore plan may still reflect earlier input.
    */
   isReady: boolean;
 }
@@ -118,7 +118,10 @@ export function RestoreProgress(props: {
   cluster: string;
   id: string;
   onAgain: () => void;
-  /** Set if this is one of several restores on the members' hosts. The parent component then shows the next steps, once for all members. */
+  /**
+   * The member's name, if each member is being restored on its own host. The parent component then shows the next steps once, instead of
+   * for each member.
+   */
   member?: string;
   starts?: RestorePlan['starts'] | undefined;
 }): ReactNode {

@@ -24,10 +24,10 @@ interface RollbackFormProps {
   place: ClusterPlace;
   plan: RollbackSummary;
   request: RollbackPlanRequest;
-  /** Whether the plan is stale, because the user has changed a choice. */
+  /** Whether the previewed changes are outdated, because the user has changed an option. */
   isOld: boolean;
   onKeep: (kinds: GuardedDeletion[]) => void;
-  /** Makes a new plan. */
+  /** Plans the rollback again with the current options. */
   onCompare: () => void;
 }
 
@@ -42,7 +42,8 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   const { counts, confirm, terminating = [] } = plan;
   const { keep = [] } = request;
   const [typed, setTyped] = useState('');
-  // A checkbox approves exactly the objects listed beside it, so it is cleared when a new plan lists others.
+  // A checkbox approves deleting exactly the objects listed beside it. It is cleared if that list changes when the rollback is planned
+  // again.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
   const { writeState, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');

@@ -4,7 +4,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useLive } from '../live/use-live.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
 
-/** The link to the plan of a rollback, which needs access to the running cluster. */
+/** The link to the preview of a rollback. The preview needs access to the running cluster. */
 export function RollbackLink({ place, select }: { place: ClusterPlace; select: Selection | undefined }): ReactNode {
   const texts = useRollbackTexts();
   const { data: live } = useLive(place.cluster);
@@ -19,7 +19,7 @@ export function RollbackLink({ place, select }: { place: ClusterPlace; select: S
   );
 }
 
-/** The link to the plan that undoes the newest change of a key. */
+/** The link to the preview of reverting a key's most recent change. */
 export function LastChangeLink({ cluster, name }: { cluster: string; name: string }): ReactNode {
   const texts = useRollbackTexts();
   const { data: live } = useLive(cluster);

@@ -27,7 +27,9 @@ import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { RollbackForm } from './rollback-form.tsx';
 import { useRollbackTexts } from './rollback-texts.ts';
 
-/** Debounce for the name of the Helm release, because each new plan reads the cluster. */
+/**
+ * The debounce delay for typing a Helm release name. It is needed because each change plans the rollback again, which reads the cluster.
+ */
 const TYPING_MS = 700;
 
 interface RollbackProps {
@@ -37,8 +39,8 @@ interface RollbackProps {
 }
 
 /**
- * Shows the plan that rolls the selected keys back to the revision in the URL (`place.at`). Without a revision, the plan undoes the last
- * change of one key. If the URL selects no keys, the page does not default to all keys.
+ * Previews rolling back the selected keys to the revision in the URL (`place.at`). If the URL has no revision, it previews reverting one
+ * key's most recent change. If the URL selects no keys, the page does not default to all keys.
  */
 export function RollbackPage(props: RollbackProps): ReactNode {
   const { place } = props;
@@ -75,8 +77,8 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     refetch,
     isFetching,
   } = useQuery({
-    // Give the plan that undoes a key's last change a different query key, because every write refetches the `plan` queries. After the
-    // rollback, a refetched plan would offer to undo the rollback itself.
+    // Every write refetches the queries whose query key begins with `plan`. Use a different query key when reverting a key's most recent
+    // change. Otherwise the page would refetch after the rollback, and offer to revert the rollback itself.
     queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
     queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
     enabled: at !== undefined,
@@ -84,7 +86,8 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     staleTime: 0,
     gcTime: 0,
   });
-  // A rollback first pins the current state in the backups, so that it can be undone. If that is impossible, only the command is offered.
+  // Before a rollback writes, it pins the current state in the backups, so that the rollback can be undone. If the state cannot be pinned,
+  // the page offers only the CLI command.
   const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
   return (
     <main className="undelete rollback">

@@ -12,8 +12,8 @@ const MARGINS_PX = 170;
 const CHART_PX_MAX = 1_720;
 
 /**
- * Labels the bursts of deletions on the timeline chart. Each label is placed beside its bar, or below the chart if a larger burst needs the
- * space. A click chooses the point in time before the deletion.
+ * Labels the spikes of deletions (bursts) on the timeline chart. Each label is placed beside its bar, or below the chart if the label of a
+ * larger spike takes that space. Clicking a label selects the point in time before the deletions.
  */
 export function Bursts(props: {
   cluster: string;

@@ -7,8 +7,9 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 import { placeOfBurst, useActivity } from './use-activity.ts';
 
 /**
- * Finds the deletion that explains a loss of keys, and redirects to the keys just before it. It takes the largest deletion between the
- * second-newest full snapshot and the time `lost`. If there is none, it redirects to the timeline.
+ * Finds the deletion that explains a loss of keys, and redirects to the key browser at the revision just before that deletion. It picks the
+ * largest deletion between the second-newest full snapshot and the time `lost`. If there is no deletion, it redirects to the cluster's
+ * overview.
  */
 export function FindLoss({
   place: { cluster, lost },

@@ -26,7 +26,10 @@ interface PanelProps {
   bursts: Activity['bursts'];
   /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
-  /** Whether this panel shows the page's one highlighted (main) button. It is false while a problem above shows that button. */
+  /**
+   * Whether this panel may highlight its main button. A page highlights only one button, so this is false while a problem listed above has
+   * a highlighted button.
+   */
   hasMain: boolean;
 }
 
@@ -81,7 +84,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, h
   );
 }
 
-/** Offers the last point in time before a gap and the first one after it, because nothing inside a gap can be restored. */
+/** Offers the points in time just before and just after a gap in the backups, because nothing inside a gap can be restored. */
 function GapEdges({ timeline, choice }: Pick<PanelProps, 'timeline' | 'choice'>): ReactNode {
   const texts = useTexts();
   const nameOf = useMomentName();

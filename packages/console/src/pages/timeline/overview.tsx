@@ -9,7 +9,7 @@ import { Span } from './chart.tsx';
 import { percentOf, type View } from './view.ts';
 
 const STEPS = 200;
-/** The number of recent gaps that get a label. A cluster that was often unreachable has hundreds. */
+/** How many of the most recent gaps in the backups get a label. A cluster that was often unreachable has hundreds of gaps. */
 const GAPS_NAMED = 2;
 
 /**
@@ -87,7 +87,7 @@ export function Overview(props: {
   );
 }
 
-/** Lists the pins, restores and gaps below the overview. A click on one chooses its point in time. */
+/** Lists the pinned revisions, restores and backup gaps below the minimap. Clicking an entry selects its point in time. */
 function Signs(props: {
   signs: readonly [Sign, string, Point][];
   whole: View;

@@ -13,8 +13,9 @@ import { TimelineBrowser } from './timeline-browser.tsx';
 import { useReach } from './use-reach.ts';
 
 /**
- * The start page for a repository or snapshot file that the console reads directly. No service monitors that cluster, so the console finds
- * problems by polling the members itself. It finds deletion alarms by the pins that those alarms created in the repository.
+ * The start page for a repository or snapshot file that the console reads directly. No service monitors the cluster in this case, so the
+ * console finds problems by polling the members itself. It learns of deletion alarms from the repository, where each alarm has pinned the
+ * revision before the deletion.
  */
 export function StoredTimelinePage(props: {
   place: ClusterPlace;

@@ -20,9 +20,12 @@ interface TimelineProps {
   restorableTo?: string | undefined;
   /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
-  /** The states before the deletions that are shown above the chart. */
+  /** The revisions just before the deletions that already have an alarm above the chart. */
   alarms: readonly { timeline: number; revision: number }[];
-  /** Whether the timeline shows the page's one highlighted (main) button. It is false while a problem above shows that button. */
+  /**
+   * Whether this component may highlight its main button. A page highlights only one button, so this is false while a problem listed above
+   * has a highlighted button.
+   */
   hasMain: boolean;
   /** Whether the page already shows the store's error, so that this component must not repeat it. */
   isFailureShown: boolean;
@@ -42,8 +45,8 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   const stored = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
   const [first] = useState(() => rangeWith(stored, nowMs));
   const [chosenRange, setRange] = useState<RangeName>();
-  // For a new cluster, the default time range grows with the backups during the first hour, so that all of them stay visible. That stops
-  // once the user chooses a range.
+  // During a new cluster's first hour, the chart's time range grows so that all backups stay visible. It stops growing once the user
+  // chooses a range.
   const isYoung = first !== undefined && RANGES[first] < RANGES.hour;
   const range = chosenRange ?? (isYoung ? rangeWith(stored, nowMs) : first) ?? 'hour';
   /** The time to keep in view. If the backups ended more than a month ago, the view starts at their end instead of now. */

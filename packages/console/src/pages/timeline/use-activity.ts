@@ -26,7 +26,7 @@ export function useActivity(
   });
 }
 
-/** Returns the route of the keys just before a deletion, or of the plan that undeletes them. */
+/** Returns the route of the page that shows the keys just before a deletion, or of the page that previews undeleting them. */
 export function placeOfBurst(
   cluster: string,
   page: 'keys' | 'undelete',

@@ -21,7 +21,7 @@ export function useReach(
     const [from, to] = [first.from.toLocaleString(language), newest.revision.toLocaleString(language)];
     return { title: texts.fileHolds(from, to), note: texts.fileHoldsWhy };
   }
-  // Round up, like `etcd-ops list`, because the start of that second cannot be restored.
+  // Round the start time up to a whole second, as `etcd-ops list` does. Rounding down would show a time that cannot be restored.
   const since = shortTime(Math.ceil(Date.parse(first.fromTime ?? newest.time) / 1_000) * 1_000, language);
   return {
     title: texts.restorableTo(texts.ago(age(nowMs - Date.parse(restorableTo ?? newest.time), texts))),

@@ -41,8 +41,8 @@ export function viewOf(range: RangeName, nowMs: number, includedMs: number = now
 }
 
 /**
- * Returns the shortest range that includes now, the newest backup and some time before it, or undefined if there is none. A range shorter
- * than an hour must also include the oldest backup.
+ * Returns the shortest preset time range that covers the current time, the newest backup, and some time before that backup. A range shorter
+ * than an hour must also cover the oldest backup. Returns undefined if no preset fits.
  */
 export function rangeWith(stored: View, nowMs: number): RangeName | undefined {
   return RANGE_NAMES.find(
@@ -56,7 +56,7 @@ export function viewBetween(oneMs: number, otherMs: number): View {
   return { fromMs, toMs: Math.max(Math.ceil(Math.max(oneMs, otherMs)), fromMs + LENGTH_MS_MIN) };
 }
 
-/** The shortest pause that is shown as an outage. Shorter pauses are the normal wait for the next delta. */
+/** The shortest time without backups that is shown as an outage. Shorter times are just the normal wait for the next delta. */
 const OUTAGE_MS_MIN = 60_000;
 
 /** Returns the time spans that the backups do not cover: their gaps, and the time since `storedMs`. */
@@ -73,8 +73,8 @@ export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, store
 }
 
 /**
- * Returns whether the previous bars may stay visible while new ones load. They may if the time axis has moved only slightly, as it does
- * after a new backup.
+ * Returns whether the chart may keep showing its current bars while new data loads. That is the case if the time axis has moved only
+ * slightly, as it does after a new backup.
  */
 export function isStillInPlace({ from, to }: Pick<Activity, 'from' | 'to'>, { fromMs, toMs }: View): boolean {
   const movedMs = Math.max(Math.abs(Date.parse(from) - fromMs), Math.abs(Date.parse(to) - toMs));
@@ -115,7 +115,10 @@ export interface TimelineEvent {
   at: string;
 }
 
-/** Events that `[` and `]` step through: deletions, gaps, forks and pins, oldest first. */
+/**
+ * Returns the events that the keys `[` and `]` step through, oldest first: deletions, gaps in the backups, restores (`forks`) and pinned
+ * revisions.
+ */
 export function eventsOf({ gaps, forks, pins }: Timeline, bursts: Activity['bursts']): TimelineEvent[] {
   const points = [
     ...gaps.map(({ after }) => after),
@@ -145,7 +148,10 @@ export function barsPath(
     .join('');
 }
 
-/** Returns a delete count for each bar of the chart: the bar's count if a labelled deletion began in it, and otherwise 0. */
+/**
+ * Returns the number of deletes to highlight in each bar of the chart. It is the bar's delete count if a labelled spike of deletions began
+ * in that bar, and 0 otherwise.
+ */
 export function barsOfBursts(view: View, deletes: readonly number[], bursts: Activity['bursts']): number[] {
   const steps = new Set(bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)));
   return deletes.map((count, step) => (steps.has(step) ? count : 0));

@@ -22,8 +22,8 @@ interface Sides {
 }
 
 /**
- * Lists the keys of an undelete plan that have changed since the chosen point in time. Values are fetched only when a key is opened, so
- * that each read is authorised and audited.
+ * Lists the keys that were selected for an undelete and have changed since the chosen point in time. A key's values are fetched only when
+ * the user expands the key, so that each read is authorised and audited.
  */
 export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary }): ReactNode {
   const texts = useUndeleteTexts();

@@ -7,7 +7,7 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 const ALWAYS = 'namespaces';
 
 interface KindChoice {
-  /** The kinds of the plan for the whole namespace. */
+  /** All Kubernetes kinds that an undelete of the whole namespace would include. */
   all: readonly string[];
   kept: readonly string[];
 }

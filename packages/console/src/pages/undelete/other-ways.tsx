@@ -27,7 +27,7 @@ const TEXTS = {
 };
 
 export interface Destination {
-  /** The fields of the plan's request. */
+  /** The destination, as fields of the request that plans the undelete. */
   fields: Pick<PlanRequest, 'toPrefix' | 'toNamespace' | 'kubeTarget'>;
   /** Whether the user is still typing, so that `fields` lags behind the input. */
   isTyping: boolean;
@@ -62,14 +62,14 @@ export function OtherWays({
   select: Selection;
   destination: Destination;
   isRunning: boolean;
-  /** The names of the available API servers. They are undefined while there is no plan. */
+  /** The names of the available Kubernetes API servers. They come with the undelete plan, so they are undefined until it has loaded. */
   kubeTargets: readonly string[] | undefined;
 }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
   const { kubeTarget } = destination.fields;
-  // If the selected API server fails, there is no plan and so no list of servers. Keep the selector visible anyway, so that the user can
-  // switch back.
+  // If the selected API server fails, the undelete plan does not load, and neither does its list of servers. Keep the selector visible
+  // anyway, so that the user can switch back.
   const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
   const through = targets.length > 0 && (
     <label className="field">

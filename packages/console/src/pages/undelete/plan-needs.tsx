@@ -4,7 +4,7 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 
 type Needs = Pick<RollbackSummary, 'terminating' | 'skipsTerminating' | 'holders' | 'missingReferences'>;
 
-/** Whether nothing can be written until a namespace is gone. */
+/** Whether the write must wait until a Terminating namespace is completely deleted. */
 export function mustWait({ terminating, skipsTerminating }: Needs): boolean {
   return terminating !== undefined && skipsTerminating !== true;
 }

@@ -18,13 +18,13 @@ interface PlanVolumesProps {
   >;
   /** The API route that applies the plan: `/return` for an undelete, and `/rollback` for a rollback. */
   route: '/return' | '/rollback';
-  /** The request behind the plan. It is undefined if this page may not write. */
+  /** The request from which the undelete or rollback was planned. It is undefined if this page may not write. */
   request: object | undefined;
 }
 
 /**
- * Warns at the top of an undelete or rollback plan about PersistentVolumes whose disks are lost or about to be deleted ("endangered"). A
- * button saves the endangered ones at once, by setting their reclaim policy to Retain.
+ * Warns about PersistentVolumes whose disks are already lost, or are about to be deleted ("endangered"). The warning appears above the
+ * preview of an undelete or rollback. A button protects the endangered volumes immediately, by setting their reclaim policy to Retain.
  */
 export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): ReactNode {
   const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];

@@ -19,9 +19,9 @@ interface UndeleteFormProps {
   place: ClusterPlace;
   plan: UndeleteSummary;
   request: Omit<UndeleteOrder, 'plan'>;
-  /** Whether the plan is stale, because the user has changed a choice. */
+  /** Whether the previewed changes are outdated, because the user has changed an option. */
   isOld: boolean;
-  /** Makes a new plan. */
+  /** Plans the undelete again with the current options. */
   onCompare: () => void;
 }
 

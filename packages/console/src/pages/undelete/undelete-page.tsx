@@ -62,7 +62,7 @@ export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
   }
 }
 
-/** The plan for restoring deleted keys from the chosen point in time, and the command that does it. */
+/** Previews restoring the deleted keys from the chosen point in time, and shows the equivalent command. */
 function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whole: Selection }): ReactNode {
   const kinds = useKinds(whole);
   const { select } = kinds;
@@ -95,7 +95,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     },
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
-    // A plan against the running cluster is recomputed whenever the page opens. A plan between two backups never changes, and is cached.
+    // If the undelete is planned against the running cluster, plan it again whenever the page opens. If it compares two backups, the result
+    // never changes, so cache it.
     ...(isRunning || kubeTarget !== undefined ? { gcTime: 0 } : { staleTime: Infinity }),
   });
   // Writing through a Kubernetes API server needs no access to etcd. In that case, the console's server sends the confirmation token
@@ -173,8 +174,8 @@ function useSelectionName(select: Selection, { place, timeline, moment }: Undele
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const time = 'deletion' in select ? moment?.time : undefined;
-  // Allow a margin when searching for the deletion. The chosen point in time comes before the deletion, but its timestamp may be the same
-  // or slightly later.
+  // Start the search for the deletion slightly before the chosen point in time. That point precedes the deletion, but its timestamp may be
+  // equal to the deletion's or slightly later.
   const query =
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
   const { data } = useDeleted(place.cluster, timeline, query);
@@ -201,7 +202,7 @@ function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const { returns, overwritten, changed, equal } = plan;
-  // Changed keys are skipped too, but they are shown as a separate count.
+  // The undelete also skips changed keys. Subtract them here, because they have their own count.
   const leftOut = plan.leftOut.reduce((sum, { keys }) => sum + keys, 0) - changed;
   if (!hasWork(plan)) {
     return <p className="nothing-to-do">{leftOut > 0 ? texts.allLeftOut(leftOut) : texts.nothingToDo}</p>;

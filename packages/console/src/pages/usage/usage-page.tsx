@@ -119,7 +119,8 @@ function useUsage(
   return useQuery({
     queryKey: [isLive ? 'live-usage' : 'usage', path, since, opened, query],
     queryFn: async () => await ask<Usage>(path, query),
-    // Keep the previous data during a load only if it is for the same revisions. Otherwise the headline would mislabel it.
+    // While new data loads, keep showing the previous data only if both are for the same revisions. Otherwise the headline would not match
+    // the data.
     placeholderData: (last, before) =>
       before?.queryKey[1] === path && before.queryKey[2] === since ? last : undefined,
     staleTime: Infinity,
