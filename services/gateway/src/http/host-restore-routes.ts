@@ -18,9 +18,7 @@ type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nat
   planTimeoutMs: number;
 };
 
-/**
- * The routes that restore a cluster in place. Each member's data directory is written by a restorer service that runs on the member's host.
- */
+/** The routes that restore each member on its own host. A restorer service on that host writes the member's data directory. */
 export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsyncZod {
   const { bus, reads, planTimeoutMs } = options;
   return async (app) => {
