@@ -35,8 +35,9 @@ export interface PluginOptions {
 }
 
 /**
- * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The client library's own
- * implementation passes neither KUBERNETES_EXEC_INFO nor the terminal to the plugin, and starts it once for each waiting request.
+ * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The Kubernetes client library can
+ * also run plugins, but it passes them neither KUBERNETES_EXEC_INFO nor the terminal. It also starts the plugin separately for each waiting
+ * request.
  */
 export class ExecPlugin {
   readonly #exec: ExecConfig;

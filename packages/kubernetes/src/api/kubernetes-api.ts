@@ -206,8 +206,8 @@ export class KubernetesApi implements Disposable {
 }
 
 /**
- * Handles a `tls-server-name` that is an IP address. Go checks the certificate against that address and sends no server name, whereas Node
- * 26 would throw.
+ * Handles a `tls-server-name` that is an IP address, which Node 26 would reject. Like Go, this function checks the certificate against that
+ * address, and sends no TLS server name.
  */
 function withoutAddressAsName({ servername = '' }: RequestOptions): RequestOptions {
   if (isIP(servername) === 0) return {};
@@ -222,7 +222,10 @@ function isPlain(url: string): boolean {
   return url.startsWith('http:');
 }
 
-/** Returns how long to wait before a retry, or undefined if the server asks for none. A gateway's 429 may have no Retry-After. */
+/**
+ * Returns how long to wait before a retry, or undefined if the server did not request a retry. A 429 response from a gateway may have no
+ * Retry-After header.
+ */
 function askedWaitMs({ status, retryAfter = '' }: Answer): number | undefined {
   const askedMs = /^\d+$/.test(retryAfter) ? Math.min(Number(retryAfter) * 1000, RETRY_AFTER_MS_MAX) : undefined;
   if (status === 429) return askedMs ?? 1000;

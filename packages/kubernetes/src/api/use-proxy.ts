@@ -5,8 +5,8 @@ import type { KubeConfig } from '@kubernetes/client-node';
 const OWN_CLUSTER = 'inCluster';
 
 /**
- * Applies the proxy environment variables, which the client library ignores. They do not apply if the kubeconfig has its own proxy, or to
- * the API server of the pod's own cluster.
+ * Applies the proxy environment variables, which the client library ignores. The variables are not applied if the kubeconfig sets its own
+ * proxy. They are also not applied when a pod connects to the API server of its own cluster.
  */
 export function useProxyOfEnvironment(config: KubeConfig): void {
   config.clusters = config.clusters.map((cluster) => {

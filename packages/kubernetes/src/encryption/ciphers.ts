@@ -63,8 +63,9 @@ function headerOf({ provider, name }: EncryptionKey): Buffer {
 }
 
 /**
- * Encrypts a value as an API server does. The nonce is a keyed hash of the path and content, as in SIV modes. The nonce therefore differs
- * for different values, but the result is deterministic, so planning an undelete twice gives the same bytes.
+ * Encrypts a value as an API server does. The nonce is a keyed hash of the object's etcd key and content, as in SIV cipher modes. Different
+ * values therefore get different nonces, but encrypting the same value again gives the same bytes. So planning an undelete twice gives
+ * identical plans.
  */
 export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8Array): Buffer {
   const { secret } = key;
@@ -76,8 +77,8 @@ export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8A
 }
 
 /**
- * Decrypts a value. Returns undefined if the value names another key or the secret is wrong. With aescbc, a wrong secret may go undetected,
- * and the result is then random bytes.
+ * Decrypts a value. Returns undefined if the value's prefix names a different encryption key, or if the secret is wrong. With aescbc, a
+ * wrong secret may go undetected, and the result is then random bytes.
  */
 export function decryptValue(key: EncryptionKey, path: Uint8Array, value: Uint8Array): Buffer | undefined {
   const header = headerOf(key);

@@ -72,7 +72,7 @@ export class EncryptionConfig {
   decrypt(path: Uint8Array, value: Uint8Array): Decrypted | undefined {
     for (const key of this.#keys.values()) {
       const plain = decryptValue(key, path, value);
-      // aescbc has no checksum, and one wrong secret in 256 gives valid padding, so the plaintext is checked too.
+      // Also check that the plaintext looks like an object. aescbc has no checksum, and one wrong secret in 256 gives valid padding.
       if (plain !== undefined && looksLikeObject(plain)) return { plain, key };
     }
     return undefined;

@@ -2,11 +2,16 @@ import { z } from 'zod';
 import type { Provider } from './ciphers.ts';
 import type { EncryptionRule, Transformer } from './encryption-config.ts';
 
-/** Describes an error in an EncryptionConfiguration. It never contains a value from the file, which could be a secret. */
+/**
+ * Describes an error in an EncryptionConfiguration. The description never quotes a value from the file, because that value could be a
+ * secret.
+ */
 export interface RulesFault {
   /**
-   * `kind` means that the file is not an EncryptionConfiguration, `secret` that a key is not base64 of a valid length, and `field` that
-   * another field is invalid.
+   * The type of error:
+   * - `kind`: the file is not an EncryptionConfiguration.
+   * - `secret`: an encryption key is not base64, or has an invalid length.
+   * - `field`: another field is invalid.
    */
   fault: 'kind' | 'field' | 'secret';
   path: readonly PropertyKey[];

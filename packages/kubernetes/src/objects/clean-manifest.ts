@@ -3,7 +3,7 @@ import { listIn, objectIn, textIn } from './object-facts.ts';
 import { toServedVersion } from './served-version.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** Metadata fields that the API server sets, or that apply only to the old object. */
+/** Metadata fields that the API server sets, or that would be wrong for a recreated object. */
 const SERVER_METADATA = [
   'creationTimestamp',
   'deletionGracePeriodSeconds',
@@ -38,9 +38,9 @@ const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
 
 /**
- * Returns an object as a clean manifest for `kubectl apply` or a Git repository. It removes the status, the identity, and fields that the
- * API server or a controller assigned. It keeps fields that data depends on: the volume of a claim, and a cluster IP or node port that a
- * user chose.
+ * Returns an object as a clean manifest for `kubectl apply` or a Git repository. It removes the status, identifying metadata such as the
+ * uid, and fields that the API server or a controller assigned. It keeps the volume name of a PersistentVolumeClaim, and a cluster IP or
+ * node port that a user chose.
  */
 export function cleanManifest(object: JsonObject): JsonObject {
   const { status: _status, ...manifest } = toServedVersion(structuredClone(object));

@@ -20,7 +20,9 @@ export function isCompressed(value: Uint8Array): boolean {
   return value[0] === 0 && FRAME_MAGIC.equals(value.subarray(0, FRAME_MAGIC.length));
 }
 
-/** Returns the content of a frame, or the reason why it cannot be read. An uncompressed value is returned unchanged. */
+/**
+ * Returns the decompressed content of a compressed value, or the reason why it cannot be read. An uncompressed value is returned unchanged.
+ */
 export function decompress(value: Uint8Array): Buffer | LocalizedText {
   const frame = asBuffer(value);
   if (!isCompressed(frame)) return frame;
@@ -34,14 +36,14 @@ export function decompress(value: Uint8Array): Buffer | LocalizedText {
     return refusal({ en: `has the unknown algorithm ${algorithm}`, zh: `使用了未知的算法 ${algorithm}` });
   }
   const content = algorithm === STORED ? body : inflate(body);
-  // Reject a compressed value inside a compressed value. An API server decompresses only once, whereas etcd-ops may pass a value through
-  // this function several times and would then read what the API server cannot.
+  // Reject a value that was compressed twice, because an API server decompresses only once. etcd-ops may pass a value through this function
+  // several times. Without this check, it would accept a value that the API server cannot read.
   return Buffer.isBuffer(content) && isCompressed(content)
     ? refusal({ en: 'holds another compressed value', zh: '内又嵌套了压缩值' })
     : content;
 }
 
-/** Works like {@link decompress}, but returns an unreadable frame unchanged. `readStoredObject` then reports the problem. */
+/** Works like {@link decompress}, but returns an unreadable compressed value unchanged. `readStoredObject` then reports the problem. */
 export function withoutCompression(value: Uint8Array): Buffer {
   const content = decompress(value);
   return Buffer.isBuffer(content) ? content : asBuffer(value);

@@ -131,9 +131,10 @@ function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string
 }
 
 /**
- * Keeps an unknown protobuf field under its number. If the field was removed from Kubernetes and has its zero value, it is dropped, because
- * API servers write such fields even when they are unset. An example is the empty `clusterName` before 1.25. If the field is newer than
- * this version of etcd-ops, even a zero value is kept, because it can be a setting such as an explicit `false`.
+ * Keeps an unknown protobuf field under its number. There are two cases:
+ * - The field was removed from Kubernetes, like `clusterName` in 1.25. It is dropped if it has its zero value, because older API servers
+ *   wrote it even when it was unset.
+ * - The field is newer than this version of etcd-ops. Even a zero value is kept, because it can be a setting such as an explicit `false`.
  */
 function keepUnknown(
   object: JsonObject,

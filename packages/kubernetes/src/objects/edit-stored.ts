@@ -9,8 +9,8 @@ import type { JsonObject } from './stored-object.ts';
 /** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
 /**
- * Protobuf field numbers. The first is that of the object in runtime.Unknown, and the second that of the object's metadata. The others are
- * fields of ObjectMeta.
+ * Protobuf field numbers. `OBJECT` is the field of runtime.Unknown that contains the object. The next constant is the field of the object
+ * that contains its metadata. The remaining constants are fields of ObjectMeta.
  */
 const OBJECT = 2;
 const METADATA = 1;
@@ -86,8 +86,8 @@ function copyField(name: string, from: JsonObject, to: JsonObject): void {
 }
 
 /**
- * Encodes an object as an API server stores JSON, with a final newline. JSON also works for an API server that stores CBOR, because such a
- * server reads both.
+ * Encodes an object as an API server stores JSON, with a final newline. An API server that is configured to store CBOR can read this JSON
+ * too.
  */
 export function jsonValue(object: JsonObject): Buffer {
   return Buffer.from(`${formatJson(object)}\n`);

@@ -7,8 +7,8 @@ const MAGIC = Buffer.from('k8s\0');
 const NAME_BYTES_MAX = 1024;
 
 /**
- * The wrapper around a stored protobuf object (runtime.Unknown). Its field 1 has the apiVersion (field 1) and the kind (field 2), and its
- * field 2 is the object itself.
+ * The wrapper around a stored protobuf object (runtime.Unknown). Field 2 of the wrapper is the object itself. Field 1 is a nested message,
+ * whose first two fields are the apiVersion and the kind.
  */
 export interface Envelope {
   apiVersion: string;

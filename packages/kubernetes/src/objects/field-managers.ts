@@ -4,8 +4,8 @@ import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /**
- * If a managedFields entry is older than the captured write by more than this time, it is not attributed to that write. The margin allows
- * for capture lag and clock skew.
+ * The maximum time by which a managedFields entry may precede the capture of a write. An older entry is not attributed to that write. The
+ * margin allows for capture lag and clock skew.
  */
 const CAPTURE_DELAY_MS_MAX = 300_000;
 
@@ -26,8 +26,8 @@ interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
 export function managersOf(before: JsonObject | undefined, after: JsonObject, write: WriteFacts): string[] {
   const [known, entries] = [entriesOf(before), entriesOf(after)];
   if (before === undefined) {
-    // The API server gives each new object a new uid. If the uid is the old one, the object was undeleted, and its managedFields name
-    // earlier clients.
+    // The API server gives each new object a new uid. So an object that was created with its previous uid was undeleted, and its
+    // managedFields name the clients from before the deletion.
     const isOld = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
     return isOld || entries.length > 1 || entries.some((entry) => precedes(entry, write))
       ? []
@@ -39,8 +39,8 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   const identities = new Set(known.map(identityOf));
   const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
-  // No entry has a new time. That can happen because the times are rounded to seconds, and entries of the subresource `scale` have no time.
-  // In that case, look for the single manager that owns a changed field.
+  // No managedFields entry has a new timestamp. That can happen because timestamps are rounded to seconds, and entries of the subresource
+  // `scale` have none. So look for the single manager that owns a changed field.
   const owns = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
   const [owner, ...others] = entries.filter(owns);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
@@ -92,8 +92,8 @@ function identityOf(entry: JsonObject): string {
 
 function managerName(entry: JsonObject): string {
   const [manager, subresource] = [textIn(entry['manager']), textIn(entry['subresource'])];
-  // `kubectl scale` sets no field manager, so the API server uses the first word of its user agent. It is renamed here to match the other
-  // kubectl commands.
+  // `kubectl scale` sets no field manager, so the API server records the first word of kubectl's user agent instead. Rename that manager to
+  // match the names that other kubectl commands use.
   if (subresource === 'scale' && /^kubectl(?:\.exe)?$/.test(manager)) return 'kubectl-scale';
   return subresource === '' || subresource === 'status' ? manager : `${manager} (${subresource})`;
 }

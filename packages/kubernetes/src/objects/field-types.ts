@@ -18,7 +18,10 @@ export interface FieldType {
 
 export interface MessageType {
   fields: ReadonlyMap<number, FieldType>;
-  /** The highest field number that any Kubernetes release up to the table's release has used. A higher number belongs to a newer field. */
+  /**
+   * The highest field number that this message has had in any Kubernetes release that the table covers. A higher number belongs to a field
+   * from a newer release.
+   */
   lastNumber: number;
   /** JSON names of the lists and maps that are null in JSON when they have no entries. */
   neverOmitted: readonly string[];
@@ -27,9 +30,9 @@ export interface MessageType {
 const GROUPS: Readonly<Record<string, string>> = table.groups;
 const MESSAGES = new Map(Object.entries(table.messages));
 /**
- * The last field number of each message whose highest-numbered field was removed from Kubernetes. Without it, that field would look like a
- * new, unknown field. API servers wrote such fields in every object, even when they were empty. For example, each NetworkPolicy stored by
- * 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
+ * The highest field number of each message whose last field was removed from Kubernetes. Without this list, a removed field would look like
+ * a new, unknown field. Older API servers wrote these fields in every object, even when the fields were empty. For example, each
+ * NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
  */
 const REMOVED_LAST: Readonly<Record<string, number>> = {
   'core.v1.EphemeralVolumeSource': 2,

@@ -28,8 +28,8 @@ export function gitOpsOwnerOf(object: JsonObject): GitOpsOwner | undefined {
   const tracked =
     mark('annotations', 'argocd.argoproj.io/tracking-id') || mark('labels', 'argocd.argoproj.io/instance');
   if (tracked !== '' || managers.some((manager) => /^argocd-(?:application-)?controller$/.test(manager))) {
-    // Use the label `app.kubernetes.io/instance` only for the name. Helm charts set it too, so it is no evidence of Argo CD. An Application
-    // outside Argo CD's namespace is named `<namespace>_<name>`.
+    // The label `app.kubernetes.io/instance` can supply the Application's name. It does not show that Argo CD manages the object, because
+    // Helm charts set it too. An Application outside Argo CD's namespace is named `<namespace>_<name>`.
     const name = (tracked || mark('labels', 'app.kubernetes.io/instance')).replace('_', '/');
     return { controller: 'Argo CD', name, pause: ['argocd', 'app', 'set', name || 'NAME', '--sync-policy', 'none'] };
   }

@@ -59,7 +59,7 @@ export function releaseOf(object: JsonObject): string | undefined {
   return mark('name') === '' ? undefined : `${mark('namespace')}/${mark('name')}`;
 }
 
-/** True for a part of a release that Helm never deletes. Source: helm/pkg/kube/resource_policy.go. */
+/** Returns whether the object's resource policy tells Helm never to delete it. Source: helm/pkg/kube/resource_policy.go. */
 export function isKeptByHelm(object: JsonObject): boolean {
   return fieldAt(object, 'metadata', 'annotations', 'helm.sh/resource-policy') === 'keep';
 }

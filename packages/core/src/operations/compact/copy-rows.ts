@@ -9,12 +9,11 @@ import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 /**
- * Copies the rows that survive a compaction to the new database. Adjacent rows of a bbolt leaf are copied together, and the order of the
- * rows in each leaf is checked. The returned `hash` is the CRC-32C over the bucket's name and the copied rows as they were read, as HashKV
- * computes it.
+ * Copies the rows (key versions) that survive a compaction to the new database. Adjacent rows of a bbolt leaf page are copied together, and
+ * their order is checked. The returned `hash` is computed like etcd's HashKV: it is the CRC-32C of the bucket's name and the copied rows.
  *
- * `edge` appends to the end of the bucket `key` in the new database. `dropped` marks the rows to leave out by their position in the source.
- * `dropped` covers only the first `rowCount` rows, and all later rows are kept.
+ * `edge` is the writer that appends rows to the bucket `key` in the new database. `dropped` marks which of the source's first `rowCount`
+ * rows to leave out. All later rows are kept.
  */
 export async function copyRows(
   source: BoltFile,

@@ -62,7 +62,8 @@ export async function writeSignedSnapshot<Report>(
 }
 
 /**
- * Returns the result of a restore request whose process was killed after it completed the snapshot file, but before it reported the result.
+ * Recovers the result of a restore request whose process was killed. This works if the process had completed the snapshot file, but had not
+ * yet reported the result.
  */
 export async function finishKilledSnapshot(target: string, id: string): Promise<Record<string, unknown> | undefined> {
   const path = resolve(target);

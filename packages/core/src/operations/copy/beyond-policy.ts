@@ -15,8 +15,8 @@ export interface BeyondPolicyOptions {
 
 /**
  * Returns the keys of the objects that need not be copied, because the target's retention policy would delete them immediately. The policy
- * is applied to the backups of both stores together. Without this filter, each copy would upload again what garbage collection has deleted
- * from the target.
+ * is applied to the backups of both stores together. Without this filter, garbage collection would delete these objects from the target,
+ * and every copy would upload them again.
  */
 export function beyondPolicy({ source, target }: CopySides, options: BeyondPolicyOptions): Set<string> {
   const inventory: Inventory = {

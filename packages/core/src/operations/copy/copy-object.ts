@@ -91,8 +91,9 @@ function blameSource(error: unknown): never {
 }
 
 /**
- * Builds the error for a key that has different content in the target. Usually only that object is skipped. But a timeline record that
- * appears in the target during a copy may belong to another cluster, so its error aborts the whole copy.
+ * Builds the error for a key whose content differs between the source and the target. Usually the copy skips that object and continues. The
+ * exception is a timeline record, which identifies a cluster's history. If a different record appears in the target during the copy, the
+ * target may belong to another cluster, so the whole copy is aborted.
  */
 function differs({ key }: CopyItem, target: ObjectStore): Error {
   const error = otherObject(key, target.description);
@@ -110,7 +111,8 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
 }
 
 /**
- * Ignores the error that a target object is too large to read. The target object is then longer than the source object, so the two differ.
+ * Ignores the error that a target object exceeds the read limit. That error means that the target object is longer than the source object,
+ * so their contents differ.
  */
 function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
@@ -242,8 +244,8 @@ function decodeDocument(key: string, body: Buffer): void {
 }
 
 /**
- * Checks that a full snapshot in the target has the same bytes as in the source. This is needed if the target has the snapshot without its
- * manifest, which an interrupted copy or another daemon can leave behind.
+ * Checks that a full snapshot in the target has the same bytes as in the source. The check is needed if the target has the snapshot but no
+ * manifest for it. An interrupted copy or another daemon can leave a snapshot in that state.
  */
 async function assertTargetHasSameFull(item: CopyItem, { target, signal, pace }: CopyObjectOptions): Promise<void> {
   const hash = createHash('sha256');

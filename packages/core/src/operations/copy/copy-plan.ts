@@ -98,8 +98,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
 
 /**
  * Returns the small deltas that must be copied although they were merged into a larger delta. Garbage collection recognises a merged delta
- * by the presence of its last input. If the target already has some inputs of a new merged delta, it can delete them only if it gets the
- * last input too.
+ * only if the last of the small deltas in it is also in the store. So if the target already has some of the small deltas, it needs the last
+ * one too. Otherwise garbage collection could not delete them.
  */
 function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
@@ -125,8 +125,8 @@ function addTimeline(
     // Copy the conflicting deltas of diverged histories (`rivals`) first, one at a time. Otherwise an interrupted copy could contain only
     // one of the histories, and nothing in the target would show the conflict.
     if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
-    // Deltas that end at or below this full snapshot belong to an older chain. Deltas that are older than every full snapshot are copied
-    // after the oldest one.
+    // A delta that ends at or before this full snapshot's revision is copied with an older full snapshot. If there is no older full
+    // snapshot, the delta is copied after this snapshot.
     const begin = index === 0 ? 0 : byLast.findIndex(({ last }) => last > full.revision);
     const start = begin === -1 ? end : Math.min(begin, end);
     planner.addStage(byLast.slice(start, end).map(({ key }) => ({ kind: 'delta', key })));
@@ -152,10 +152,11 @@ function documentsOf(
     ({ record }) => record.until === undefined || Date.parse(record.until) > options.nowMs,
   );
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
-  // Do not copy a pin that was removed in the target. The object of a removed pin stays there until its object lock expires.
+  // Do not copy a pin (a record that protects a backup from deletion) if it was removed in the target. A removed pin stays in the target's
+  // listing until its object lock expires.
   for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
-  // A pin may have been removed in the primary store, but still exist in the off-site copy. Copying the backups back to the primary store
-  // must not recreate that pin.
+  // A pin protects a backup from deletion. A pin that was removed in the primary store may still exist in the off-site copy. Copying the
+  // backups back to the primary store must not recreate that pin.
   for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
@@ -246,8 +247,9 @@ class CopyPlanner {
 }
 
 /**
- * Returns whether the source and the target are allowed to have different content under this key. That is allowed for timeline records,
- * because each store may have created its own, and same-history.ts has already compared the timelines.
+ * Returns whether the source and the target may have different content under this key. Timeline records, which identify a cluster's
+ * history, may differ because each store may have created its own. same-history.ts has already checked that both stores contain the same
+ * history.
  */
 function mayDiffer(key: string): boolean {
   return isRewritable(key) || parseObjectKey(key)?.kind === 'timeline';

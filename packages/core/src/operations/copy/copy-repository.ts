@@ -101,7 +101,7 @@ export interface CopyReport {
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
   foreign: number;
-  /** Warnings about the newest state, if that state was to be copied, and about the metadata records in the target. */
+  /** Warnings about the metadata records in the target. If the newest state was to be copied, warnings about that state are included. */
   warnings: Warning[];
   /**
    * The reason why the copy could not write a hold (a record that delays garbage collection) to the source. Without a hold, only the grace
@@ -168,8 +168,8 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
 }
 
 /**
- * Returns warnings about revisions that lie after a gap in the source. Those revisions are not copied, so without a warning nothing would
- * show that they were ever captured.
+ * Returns warnings about captured revisions that cannot be restored, because earlier revisions are missing in the source. The copy skips
+ * the unrestorable revisions, so these warnings are the only sign that they were captured.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE
  */
 function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
@@ -205,8 +205,8 @@ async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: n
 }
 
 /**
- * Finds the verification results that report a damaged object. They describe the bytes in the source, and must not be copied: in the
- * target, they would mark an intact object of the same name as damaged.
+ * Finds the verification results that report a damaged object in the source. These results must not be copied. The target may have an
+ * intact object of the same name, and a copied result would mark that object as damaged.
  */
 async function findProofsOfDamage(sides: CopySides, { source, signal }: CopyOptions): Promise<string[]> {
   const failed = [...sides.source.objects.keys()].filter((key) => {
@@ -344,7 +344,10 @@ class CopyRun {
     else if (!damaged.some((one) => one.key === key)) damaged.push({ key, reason: problem.message });
   }
 
-  /** Returns whether an object must be skipped because another object of the same full snapshot could not be copied. */
+  /**
+   * Returns whether to skip an object. A full snapshot is skipped if its manifest could not be copied. A manifest or an archive of host
+   * files is skipped if its full snapshot could not be copied.
+   */
   #isLeftBehind({ kind, key }: CopyItem): boolean {
     if (kind === 'full') return this.leftBehind.has(manifestKey(key));
     if (kind !== 'manifest' && kind !== 'host-files') return false;

@@ -86,8 +86,9 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
 }
 
 /**
- * Selects the backups that are needed to restore any point in time since `timeMs`, starting at the newest full snapshot before that time.
- * If several timelines ended before that time, only the last of them is needed, because it has the state at `timeMs`.
+ * Selects the backups that are needed to restore any point in time since `timeMs`. The selection starts at the newest full snapshot before
+ * `timeMs`. Several timelines (histories of the cluster) may have ended before `timeMs`. Of those, only the most recent timeline is needed,
+ * because it has the state at `timeMs`.
  */
 function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);

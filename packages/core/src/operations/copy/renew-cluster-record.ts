@@ -42,8 +42,8 @@ export async function renewClusterRecord(
 }
 
 /**
- * Returns whether replacing `before` by `after` would lose the shared secrets. A record that was deleted and created again does not have
- * them, so the other store may have the only copy.
+ * Returns whether replacing the cluster record `before` with `after` would lose the shared secrets. A cluster record that was deleted and
+ * recreated has no secrets, so `before` may contain their only copy.
  */
 function losesSecrets(before: ClusterRecord, after: ClusterRecord): boolean {
   const hasSameKeys =

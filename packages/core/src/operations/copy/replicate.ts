@@ -1,9 +1,9 @@
-// Keeps an off-site copy (`replica`) in sync with one source store. Unlike a plain copy, it also removes the pins that were removed in the
-// source (pin-releases.ts).
+// Keeps an off-site copy (`replica`) in sync with one source store. Unlike a plain copy, it also removes the pins (protections from
+// deletion) that were removed in the source. See pin-releases.ts.
 //
-// Each complete copy writes the same receipt, a record with a sequence number, first to the source and then to the off-site copy. If the
-// source's receipt is older than the off-site copy's, the copy is refused, because the source must be a cloned store, a disk that was
-// reverted, or the store of a recovery drill.
+// After each complete copy, a receipt with a sequence number is written to the source, and then to the off-site copy. So the source's
+// receipt can be the older of the two only if the source is a cloned store, a reverted disk, or the store of a recovery drill. Copying from
+// such a source is refused.
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';

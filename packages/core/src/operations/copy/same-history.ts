@@ -44,9 +44,9 @@ export async function requireSameHistory({ source, target }: CopySides, options:
 }
 
 /**
- * Returns whether a timeline record that appeared in the target during the copy belongs to the same history. Such a record appears if a
- * daemon has just been switched to the target store. `sides` must be the listings from before the copy, because the copied backups would
- * always match.
+ * Returns whether a timeline record that appeared in the target during the copy describes the same history as the source. A daemon writes
+ * that record when it is switched to the target store. `sides` must be the listings from before the copy, because the copied backups would
+ * always match the source.
  */
 export async function isLateRecordOfSameHistory(
   key: string,
@@ -91,9 +91,9 @@ function sharesBackup(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Returns whether one continuous capture of changes, identified by `capturedBy`, produced full snapshots in both stores. The snapshots then
- * share a history, because a capture starts a new timeline whenever the history diverges, whichever store it writes to. The exception is a
- * revision that goes backwards: a fleet has then removed the cluster and reused its name for another cluster.
+ * Returns whether both stores have full snapshots from the same continuous capture of changes, which `capturedBy` identifies. Those
+ * snapshots share a history, because a capture starts a new timeline whenever the history diverges. There is one exception: if the revision
+ * goes backwards, a fleet has removed the cluster and reused its name for another cluster.
  */
 function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const captures = new Set(ours.fulls.flatMap(({ manifest }) => manifest.capturedBy ?? []));

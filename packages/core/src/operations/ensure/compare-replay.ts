@@ -37,14 +37,15 @@ export async function findRowDifference(
   const yielder = new Yielder({ signal });
   let hasMore = replayed.first();
   for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
-    // The replay only schedules compactions and does not run them, so it has every row. Skip those that the database has compacted.
+    // The replayed database still has every row, because the replay does not run compactions. Skip the rows that a compaction has removed
+    // from the member's database.
     for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);
     }
     if (!hasMore || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
     if (!replayed.value.equals(stored.value)) {
-      // The database is certainly damaged if only the row's version or create revision differs. Both follow from the key's earlier rows,
-      // which were already found equal. That reasoning fails if a compaction has removed the earlier rows.
+      // A row's version and create revision follow from the key's earlier rows, which were equal in both databases. So if only those two
+      // fields differ, the member's database is certainly damaged. This is not certain if a compaction has removed the earlier rows.
       return differenceAt(stored.key, compactRevision < 1 && isSamePut(stored.value, replayed.value));
     }
     if (yielder.due(stored.value.length)) await yielder.turn();
@@ -62,8 +63,8 @@ export function findOtherDifference(paths: { database: string; replay: string })
     const { authEnabled, authRevision, term } = readStoreInfo(file);
     return { term, leases: [...readLeases(file).keys()].join(), users: `${authEnabled} ${authRevision || 1n}` };
   });
-  // Skip the comparison for etcd 3.4, which is recognised by the missing term. It advances its applied index only when keys are written, so
-  // it may have applied changes to leases and users twice.
+  // Skip the comparison for etcd 3.4, whose database stores no raft term. etcd 3.4 advances its applied index only when keys are written,
+  // so changes to leases and users may have been applied twice.
   if (left!.term === undefined) return undefined;
   return (['leases', 'users'] as const).find((part) => left![part] !== right![part]);
 }

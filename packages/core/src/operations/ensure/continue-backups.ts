@@ -44,8 +44,8 @@ type RowDigests = Map<Revision, string[]>;
 
 const OVERLAP_REVISIONS_MAX = 1_000;
 /**
- * The minimum number of revisions that must be equal in the backups and the raft log. With fewer, a client that repeats one or two writes
- * after a gap could make the log appear to overlap the backups.
+ * The minimum number of revisions that must be equal in the backups and the raft log. A smaller match could be a coincidence: revisions may
+ * be missing between the backups and the log, and a client may have repeated one or two writes.
  */
 const OVERLAP_REVISIONS_MIN = 3;
 /** Maximum number of anchors that are tried for one contiguous sequence of log entries. Each attempt costs a restore. */
@@ -99,8 +99,8 @@ async function continueAt(
 }
 
 /**
- * Finds the revisions that can be matched to a log entry by a unique put. Returns the oldest of them, because every later revision can then
- * be used to confirm the match.
+ * Finds the revisions whose put is unique, and can therefore be matched to one raft log entry. Returns the oldest of these revisions,
+ * because an older match leaves more later revisions to confirm it.
  */
 async function findAnchors(
   run: readonly LogEntry[],
@@ -127,8 +127,9 @@ async function findAnchors(
 }
 
 /**
- * Returns the requests that must be applied before the replay, because deltas do not record them. `earlier` has the changes to leases,
- * users, alarms and compactions up to the anchor. `assumed` has a synthetic grant for each unknown lease that a later put uses.
+ * Returns the requests that must be applied before the raft log is replayed, because deltas do not record them. `earlier` has the changes
+ * to leases, users, alarms and compactions up to the log entry where the replay starts. `assumed` has a synthetic grant for each lease that
+ * a later put uses, but whose real grant is unknown.
  */
 function requestsWithoutRows(
   entries: readonly LogEntry[],

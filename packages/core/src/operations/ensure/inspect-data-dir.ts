@@ -193,7 +193,7 @@ function needsSnapFile(etcdVersion: string | undefined): boolean {
   return major < 3 || (major === 3 && minor < 7);
 }
 
-/** Detects damage that etcd would not notice: it would start normally, but without some writes that it had acknowledged. */
+/** Detects damage that etcd would not notice. With this damage, etcd would start normally, but would have lost some acknowledged writes. */
 async function compareWithLog(
   file: BoltFile,
   { segments, info, lastIndex }: { segments: readonly WalSegment[]; info: StoreInfo; lastIndex: number },

@@ -51,8 +51,8 @@ export async function openBase(
   const info = readStoreInfo(file);
   const [index, term] = [Number(info.consistentIndex), Number(info.term ?? 0) || undefined];
   const refuse = (rule: string): Error => new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${rule}` });
-  // Refuse a database that has applied nothing. etcd creates an empty database whenever the file is missing, and replaying the log on it
-  // would be wrong for a cluster that did not start empty.
+  // Refuse a database to which no raft entry was applied. etcd creates such an empty database whenever the file is missing. If the cluster
+  // did not start empty, replaying the log on that database would give a wrong state.
   if (index === 0) throw refuse('it has not applied any raft entry');
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const own = run.find((entry) => entry.index === index);
@@ -60,8 +60,8 @@ export async function openBase(
   if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`its last entry, ${index}, is not in the log`);
   await checkPagesAndRows(file, signal);
   readLeases(file);
-  // Ignore log entries from another term than the database expects. A former leader's entries stay in the log until the next leader
-  // overwrites them, and the damage may have destroyed the entries that overwrote them.
+  // Ignore the log entries if their raft term differs from the term that the database expects. They may be obsolete entries of a former
+  // leader, and the damage may have destroyed the next leader's entries that replaced them.
   const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
@@ -73,8 +73,8 @@ export async function openBase(
 }
 
 /**
- * Returns the first contiguous entries of the log if it begins at the bootstrap of an empty cluster. They can be applied to an empty
- * database.
+ * Returns the first contiguous entries of the raft log, if the log begins at the bootstrap of an empty cluster. These entries can be
+ * applied to an empty database.
  */
 export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogEntry[] | undefined {
   return run?.[0]!.index === 1 && !isRestored ? run : undefined;

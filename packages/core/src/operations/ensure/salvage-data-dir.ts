@@ -142,8 +142,8 @@ async function chooseOwnState(
     log.runs[0]!,
     options.signal,
   );
-  // The replay may replace the database only if it is certain and has at least as many revisions. A database with more revisions was copied
-  // into the directory by an operator.
+  // The replayed state may replace the database only if the replay has no uncertainties, and has at least as many revisions. If the
+  // database has more revisions, an operator copied it into the directory.
   const mayReplace = countDoubts(replay.doubts) === 0 && replay.info.revision >= database.info.revision;
   const trusted = mayReplace && difference?.isDamage !== false ? 'log' : 'database';
   const state = trusted === 'log' ? replay : database;

@@ -10,8 +10,9 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;
 /**
- * The interval between listings that search for a new timeline. Such a listing is expensive, because it also returns a whole page of
- * recorded hashes. It is needed only to find a new timeline that has no timeline record.
+ * The interval between the store listings that search for a new timeline (a new history of the cluster, such as after a restore). These
+ * listings are expensive, because each also returns a whole page of recorded hashes. They are needed only if the new timeline has no
+ * timeline record.
  */
 const SEARCH_PERIOD_MS = 3_600_000;
 

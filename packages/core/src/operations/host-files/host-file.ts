@@ -2,7 +2,10 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { keyText } from '../../base/key-text.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
 
-/** Size limits for the backed-up files of one host. All files are held in memory, and certificates, keys and manifests need far less. */
+/**
+ * Size limits for the backed-up files of one host. The limits exist because all files are held in memory. Certificates, keys and manifests
+ * are far smaller than the limits.
+ */
 export const HOST_FILE_BYTES_MAX = 16 * 1024 * 1024;
 export const HOST_FILES_BYTES_MAX = 32 * 1024 * 1024;
 export const HOST_FILES_MAX = 10_000;

@@ -11,7 +11,10 @@ import { Warning } from '../../base/warnings.ts';
 /** The maximum number of objects of each kind that are searched for TTLs. Assuming a TTL is better than delaying the restore. */
 const HINT_OBJECTS_MAX = 200;
 
-/** The objects to search for lease TTLs. They are not part of the restore plan, and those nearest to the restored revision come first. */
+/**
+ * The backup files to search for lease TTLs. They are not among the files being restored. The files nearest to the restored revision come
+ * first.
+ */
 export interface LeaseHintSources {
   deltas: readonly DeltaEntry[];
   leases: readonly LeaseEntry[];

@@ -51,8 +51,8 @@ interface LeaseFacts {
   /** The lease's newest record that has a TTL and is not later than the restored revision. */
   known?: LeaseRecord;
   /**
-   * The record to use if `known` is missing. It is the oldest record with a TTL after the restored revision, or else the newest one from
-   * before the full snapshot.
+   * The lease record to use if `known` is missing. Of the records that have a TTL, this is the oldest one after the restored revision. If
+   * there is none, it is the newest record from before the full snapshot.
    */
   hint?: LeaseRecord;
   /** The newest revision, up to the restored one, at which etcd reported the lease as expired or revoked. */
@@ -83,11 +83,11 @@ export class LeaseIndex {
     this.#scope = scope;
   }
 
-  /** Adds the next records, including those that were queried after the revision to restore. */
+  /** Adds the next lease records. They may include records that were read from etcd after the revision to restore. */
   add(records: readonly LeaseRecord[]): void {
     const { revision, fullRevision } = this.#scope;
-    // The full snapshot's leases normally take precedence over older records. But if the snapshot is later than the restored revision, it
-    // has the leases of that later revision, so the records are more accurate.
+    // The leases in the full snapshot normally take precedence over lease records from before the snapshot. But a snapshot that is later
+    // than the restored revision has the leases of that later revision. In that case, the lease records are more accurate.
     const outdatedBelow = fullRevision <= revision ? fullRevision : 0;
     for (const record of records) {
       const fact = this.facts.get(record.id) ?? {};
@@ -102,9 +102,9 @@ export class LeaseIndex {
   }
 
   /**
-   * Records that the database will be compacted at `revision` or later. No remaining row then refers to a lease that ended earlier, so such
-   * leases are dropped from the index in periodic sweeps, and memory use does not grow with the chain. An ended lease is kept for one more
-   * sweep, because etcd reports a lease as ended shortly before it deletes the lease's keys.
+   * Records that the database will be compacted at `revision` or later. After that compaction, no row refers to a lease that ended before
+   * `revision`. Periodic sweeps therefore drop those leases from the index, so that memory use does not grow with the number of deltas. An
+   * ended lease is kept for one more sweep, because etcd reports a lease as ended shortly before it deletes the lease's keys.
    */
   compactedAt(revision: Revision): void {
     const { atSize, upTo } = this.#sweep;
@@ -119,7 +119,10 @@ export class LeaseIndex {
   }
 }
 
-/** Ranks fallback records. The oldest record after the revision is best, followed by the newest record before the full snapshot. */
+/**
+ * Compares two fallback records for a lease's TTL. The oldest record after the restored revision is preferred. The second choice is the
+ * newest record before the full snapshot.
+ */
 function isBetterHint(
   { askedAtRevision: asked }: LeaseRecord,
   best: LeaseRecord | undefined,

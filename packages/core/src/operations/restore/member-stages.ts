@@ -88,8 +88,8 @@ export class MemberStages {
       const directories = [snapDir, join(data.content, 'member'), data.content, walDir];
       for (const directory of directories) await syncDirectory(directory);
       if (wal === undefined) continue;
-      // Record the WAL's inode and modification time. If this process is killed after it renames the WAL directory but before it renames
-      // the data directory, the next restore uses them to recognise and delete the WAL.
+      // Record the WAL's inode and modification time. This process may be killed between renaming the WAL directory and renaming the data
+      // directory. The next restore then uses the two values to recognise and delete the leftover WAL.
       const { ino, mtimeMs } = await lstat(join(walDir, FIRST_WAL_NAME));
       await data.note({ walInode: ino, walModifiedMs: mtimeMs });
       await wal.publish();
@@ -114,9 +114,9 @@ export class MemberStages {
   }
 
   /**
-   * Deletes all directories of the restore, including those that were already moved to their final paths. The exception is a restore that
-   * another process has taken over because this process appeared dead. The other process then finishes the restore, and etcd may already be
-   * running from its directories.
+   * Deletes all directories of the restore, including those that were already moved to their final paths. The exception is when another
+   * process has taken over the restore, because this process appeared to be dead. The other process then finishes the restore, and etcd may
+   * already be running from the directories.
    */
   async discard(): Promise<void> {
     const stages = this.#stages().toReversed();
@@ -130,7 +130,10 @@ export class MemberStages {
   }
 }
 
-/** Deletes a WAL that a killed restore moved to its final path without also moving the data directory. No etcd can have used that WAL. */
+/**
+ * Deletes the WAL of a restore that was killed after it moved the WAL into place, but before it moved the data directory. No etcd can have
+ * used that WAL.
+ */
 async function removeUnusedWal(marker: Partial<StageMarker>, walDir: string | undefined): Promise<void> {
   const note = marker.note;
   if (walDir === undefined || note === undefined) return;

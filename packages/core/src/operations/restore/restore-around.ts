@@ -20,7 +20,10 @@ export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas
   isFixed: boolean;
   /** The safe revision bump to apply. It cannot be combined with `bumpRevision`. */
   safeBump?: SafeBump | undefined;
-  /** The receipt to write, as in `restore`. The report that it receives also has the fields that this module adds. */
+  /**
+   * The receipt (a record of the restore's ID and result) to write, as in `restore`. The report from which the receipt is built includes
+   * the fields that this module adds.
+   */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
@@ -29,7 +32,10 @@ export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan'
   restoreTo: RestoreTarget;
   /** If true, `latest` means the newest restorable state, even if the listing shows that later revisions were captured. */
   allowOlder?: boolean | undefined;
-  /** Bump the revision far enough that no watcher of the old cluster can be ahead of it. It cannot be combined with `bumpRevision`. */
+  /**
+   * Bumps the revision above every revision that a watch client of the old cluster can have seen. This option cannot be combined with
+   * `bumpRevision`.
+   */
   safeBump?: boolean | WantedSafeBump | undefined;
 }
 
@@ -105,8 +111,8 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
-    // If the plan starts from a different full snapshot than the original plan, check its deltas for diverged histories. Only the revisions
-    // of the original plan have been checked so far.
+    // If the restore now starts from a different full snapshot, check the new plan's deltas for diverged histories. So far, only the
+    // revisions of the original plan have been checked.
     if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
@@ -149,8 +155,8 @@ function bumpFor(
 }
 
 /**
- * Throws if a safe bump is requested for a restore that covers only some of the members. The safe bump grows with time, so members that are
- * restored separately would get different revisions, and would stay inconsistent.
+ * Throws if a safe (automatically computed) revision bump is requested for only some of the members. The computed bump grows with the
+ * current time. Members that are restored separately would therefore get different revisions, and would stay inconsistent.
  */
 export function refusePartialBump(
   { by }: SafeBump,
@@ -171,7 +177,8 @@ export function refusePartialBump(
 }
 
 /**
- * Plans the same revision of the same timeline without the damaged objects. A snapshot that was requested by name has no replacement.
+ * Plans the restore of the same revision again, in the same timeline but without the damaged objects. If the user requested a snapshot by
+ * name, no other snapshot is used.
  */
 function planWithout(
   { inventory, isFixed }: RestorePlannedOptions,
@@ -206,8 +213,8 @@ function withAlternative(
 }
 
 /**
- * Returns the timeline's objects that are not part of the plan, with those nearest to the restored revision first. They may contain the
- * TTLs of the restored leases.
+ * Returns backup files of the same timeline that the restore plan does not use, because they may contain the TTLs of the restored leases.
+ * The files nearest to the restored revision come first.
  */
 function leaseHintsFor(
   plan: RestorePlan,

@@ -29,8 +29,8 @@ export async function restoreError(thrown: unknown, { dataDirs, signal, forecast
   const details = { message, facts: { path }, cause };
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', details);
   const { bytes, unpackedBytes } = await forecast();
-  // Count the WAL separately. The restored WAL is a sparse file, but at startup etcd allocates its full size, and that of the next WAL
-  // segment.
+  // Count the disk space for the WAL separately. The restored WAL is a sparse file, but at startup etcd allocates the full size of that
+  // file and of the next WAL segment.
   const [database, log] = [bytes, WAL_START_BYTES].map(megabytes);
   const unpacked = unpackedBytes === undefined ? undefined : megabytes(unpackedBytes);
   return new EtcdOpsError('DISK_FAILED', {

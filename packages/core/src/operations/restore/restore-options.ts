@@ -108,11 +108,14 @@ export interface RestoreOptions {
    * temporary use, because etcd cannot start from it.
    */
   isLayered?: boolean | undefined;
-  /** A full snapshot that was already fetched. If it is a copy, it must be on the same file system as the first data directory. */
+  /**
+   * A full snapshot that was already fetched. If it was copied out of the store, the copy must be on the same file system as the first
+   * entry of `dataDirs`.
+   */
   unpacked?: UnpackedFull | undefined;
   /**
-   * Called with the local full snapshot that an overlay is based on, before any rows are appended. It is called only if the database keeps
-   * all rows of that snapshot.
+   * Called before any rows are appended to an overlay (see `isLayered`), with the local full snapshot that the overlay is based on. It is
+   * called only if the database keeps all rows of that snapshot.
    */
   onLower?: ((lower: LowerFile) => void) | undefined;
   /**
@@ -139,7 +142,7 @@ export interface RestoreReport {
   clusterId: bigint;
   members: { name: string; id: bigint; dataDir: string; walDir: string }[];
   full: { key: string; method: FetchMethod; cut: boolean };
-  /** For an overlay, the local full snapshot that contains the pages which the database file does not have. */
+  /** Set if the database is an overlay, which contains only changed pages. This local full snapshot contains all other pages. */
   lower?: LowerFile | undefined;
   deltas: number;
   /** The number of rows from deltas in the restored database. */

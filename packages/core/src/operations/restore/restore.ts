@@ -147,7 +147,7 @@ async function buildDatabase(
   // 3. Commit the database, read the file back to verify it, and sync it.
   const bytes = await phases.run('finish', 0, async () => {
     await writer.commitAsync({ sync: false });
-    // Delete the spool before the sync, so that an unpacked full snapshot in it is never flushed to disk.
+    // Delete the temporary files before the sync, so that the unpacked full snapshot among them is never flushed to disk.
     await rm(spoolDir, { recursive: true });
     const compactRevision = compaction?.revision ?? facts.info.compactRevision;
     const fileBytes = checkDatabase({ path, lower: fetched.lower }, compactRevision, options, settings);

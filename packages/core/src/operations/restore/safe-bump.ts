@@ -13,8 +13,8 @@ export interface SafeBumpOptions {
 }
 
 /**
- * A revision bump, with the figures from which it was computed. It is large enough that no watcher of the old cluster can be ahead of the
- * new revision.
+ * A revision bump, with the figures from which it was computed. The bumped revision is higher than any revision that a watch client of the
+ * old cluster can have seen.
  */
 export interface SafeBump {
   /** Value for `bumpRevision`. */
@@ -60,9 +60,9 @@ interface Point {
 }
 
 /**
- * Computes a `--bump-revision` that puts a restored cluster above every revision that a watcher of the old cluster can have seen. The old
- * cluster may have kept writing from the last capture until now. So the bump allows for the highest write rate over that whole period.
- * Merging deltas never lowers the result.
+ * Computes a value for `--bump-revision`. The bumped revision must exceed every revision that a watch client of the old cluster can have
+ * seen. The old cluster may have kept writing from the last captured change until now, so the highest write rate is assumed for that whole
+ * period. Merging deltas never lowers the result.
  */
 export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): SafeBump {
   const points = inventory.timelines.map(pointsOf);
@@ -142,9 +142,9 @@ function latestOf(timesMs: readonly number[]): number {
 }
 
 /**
- * Returns the revisions of damaged and incomplete objects, because they still show that the cluster reached those revisions. The time in
- * the name of such a full snapshot is not used. The snapshot may have been built later from other backups, and only its manifest would show
- * that.
+ * Returns the revisions of damaged and incomplete backups, because their names still show that the cluster reached those revisions. The
+ * time in the name of a damaged or incomplete full snapshot is ignored. That snapshot may have been built later from other backups, which
+ * only its manifest would show.
  */
 function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
   return [...incomplete, ...damaged].flatMap(({ key }): Point[] => {
@@ -168,8 +168,8 @@ function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Po
   }
   let most = 0;
   for (let from = 1, to = 1; from < known.length; from++) {
-    // Count the revisions in the second that starts at the last revision of `from`. Every object may fall into that second, up to and
-    // including the first object that is at least a second later.
+    // Count the revisions that may have been written within one second after the last revision of `from`. The count includes each following
+    // object, and stops after the first object that is dated at least a second later.
     to = Math.max(to, from);
     while (to + 1 < known.length && known[to]!.timeMs < known[from]!.timeMs + SECOND_MS) to++;
     most = Math.max(most, known[to]!.revision - known[from - 1]!.revision);

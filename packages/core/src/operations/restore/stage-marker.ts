@@ -69,8 +69,8 @@ export class Claim implements Disposable {
   }
 
   /**
-   * Takes ownership of the directory and starts the heartbeat. Pass the previous owner's recovery data as `note`, so that it stays in the
-   * marker until it has been acted on.
+   * Takes ownership of the directory and starts the heartbeat. Pass the previous owner's recovery data as `note`. The data then stays in
+   * the marker file until the caller has finished cleaning up.
    */
   async take(note?: StageMarker['note']): Promise<void> {
     const beat = join(this.#work, heartbeatFileName(this.id));
@@ -133,8 +133,8 @@ export async function isAtWork(
   if (before === undefined || deadHeartbeats.get(id ?? work) === before) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
-    // Any change means that the restore is running. That includes a heartbeat file that has disappeared, because only a running restore
-    // removes it.
+    // Any change to the heartbeat file means that the restore is running. Even a deleted heartbeat file counts, because only a running
+    // restore deletes it.
     if ((await touchedAt(path)) !== before) return true;
   }
   deadHeartbeats.set(id ?? work, before);

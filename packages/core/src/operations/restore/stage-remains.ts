@@ -49,9 +49,9 @@ export async function clearRemains(work: string, kept: readonly string[]): Promi
 }
 
 /**
- * Takes ownership of a killed restore's working directory, and then empties it. Ownership comes first, so that the killed restore notices
- * the takeover if it resumes. `left` is the killed restore's marker. `onStale` lets the caller clean up what that restore left outside this
- * directory.
+ * Takes ownership of the working directory of a restore that appears to be dead, and then empties the directory. Ownership is taken first,
+ * so that the other restore notices the takeover if it resumes. `left` is the content of that restore's marker file. `onStale` lets the
+ * caller clean up the files that it left outside this directory.
  */
 export async function inheritRemains(
   work: string,

@@ -65,8 +65,8 @@ export class StagedDirectory {
     let stage: StagedDirectory | undefined;
     try {
       const inside = await isEmptyDirectory(target);
-      // Delete any working directory that a killed restore left next to the target. It would date from before the target was created or
-      // mounted.
+      // Delete any working directory that a killed restore left next to the target. A restore would have put it there before the target was
+      // created or mounted.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
       const claim = new Claim(workOf(target, inside), request);
       stage = new StagedDirectory(target, inside, contentOf(claim), inside ? [] : await makeParents(target));
@@ -109,8 +109,8 @@ export class StagedDirectory {
   }
 
   /**
-   * Takes over the directory of a killed restore. If that restore is still running after all, it notices that it does not own the directory
-   * any more.
+   * Takes over the working directory of a restore that appears to be dead. If that restore is in fact still running, it notices that it has
+   * lost the directory.
    */
   async takeOver(request: string): Promise<void> {
     const { note } = await readMarker(this.#work);
@@ -171,7 +171,8 @@ export class StagedDirectory {
   async close(): Promise<void> {
     try {
       await rm(this.content, { recursive: true, force: true });
-      // Release the directory only now. If the heartbeat stopped earlier, another restore could start during the cleanup.
+      // Release the working directory, and stop its heartbeat, only after the cleanup. Otherwise another restore could start there during
+      // the cleanup.
       await this.#claim?.release();
       if (this.#published === undefined) {
         for (const parent of this.#madeParents) await rmdir(parent).catch(() => undefined);
@@ -195,10 +196,7 @@ export class StagedDirectory {
     }
   }
 
-  /**
-   * @throws EtcdOpsError TARGET_OCCUPIED if another restore has taken over the directory.
-   * @throws EtcdOpsError TARGET_OCCUPIED when `isLost`.
-   */
+  /** @throws EtcdOpsError TARGET_OCCUPIED if another restore has taken over the directory (see `isLost`). */
   async refuseIfLost(): Promise<void> {
     if (await this.isLost()) {
       throw occupied(this.target, 'this restore was unresponsive, so another restore took over its directory');

@@ -7,8 +7,8 @@ import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**
- * Checks that all directories of a restore are separate and outside the repository. Follows links, because two names may mean one
- * directory. `directories` are absolute.
+ * Checks that the directories of a restore do not overlap, and are outside the backup repository. Symbolic links are followed, because two
+ * paths may lead to the same directory. The paths in `directories` must be absolute.
  * @throws EtcdOpsError USAGE naming the directories as given.
  */
 export function checkPlaces(

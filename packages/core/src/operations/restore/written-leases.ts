@@ -3,8 +3,8 @@ import type { LeaseMode, RestoreReport } from './restore-options.ts';
 export type WrittenLeases = RestoreReport['leases'] & { dropped?: number };
 
 /**
- * Returns the counts of the leases that a restore actually wrote. The report counts the leases of the restored state, but with the lease
- * mode `drop`, none of them is written.
+ * Returns the numbers of leases that a restore actually wrote. The restore's report counts the leases that existed at the restored
+ * revision, but the lease mode `drop` writes none of them.
  */
 export function writtenLeases(leases: RestoreReport['leases'], mode: LeaseMode | undefined): WrittenLeases {
   if (mode !== 'drop') return leases;

@@ -14,11 +14,11 @@ import type { RetentionDecision } from './retention-decision.ts';
 import { removeObjects, type RefusedRemoval, type RemovedObjects } from './remove-objects.ts';
 import { liveHolds, stageRemoval } from './stage-removal.ts';
 
-/** Garbage collection checks for new holds and pins each time it has deleted this many objects. */
+/** Each time it has deleted this many objects, garbage collection checks for new records that protect backups (holds and pins). */
 const REMOVALS_BETWEEN_CHECKS = 200;
 /**
- * Garbage collection stops deleting expired pins, holds and marks after this many refusals. The records are deleted oldest first, and
- * object locks expire in that order, so the remaining records would be locked too.
+ * Garbage collection stops deleting its expired records (pins, holds and marks) after the store has refused this many deletions. The
+ * records are deleted oldest first, and object locks expire in the same order. So the remaining records would be locked too.
  */
 const STAYING_RECORDS_MAX = 5;
 /**
@@ -33,7 +33,10 @@ export interface CollectionReport {
   refused: RefusedRemoval[];
   /** Removals not attempted, because the store had refused several in a row. */
   untried: number;
-  /** True if a pin was created during the run. The run then stops, and the next run makes a new plan that respects the pin. */
+  /**
+   * True if a backup was pinned (protected from deletion) during this garbage collection. The run then stops, and the next run respects the
+   * new pin.
+   */
   pinnedMeanwhile: boolean;
   /** The number of deleted leftovers of killed processes: temporary files and incomplete uploads. */
   swept: number;
@@ -87,8 +90,8 @@ export async function applyCollection(
     await removeDue(collection, { ...options, needsNoMark: refusal !== undefined && options.graceMs === 0 }, report);
   }
   if (refusal !== undefined) await finishInFullStore(refusal, collection, options, report);
-  // Take the time before reading the pins and holds. With a later time, a record that was renewed after it was read could appear to have
-  // expired.
+  // Read the clock before reading the pins and holds, which protect backups until they expire. If the clock were read later, a record that
+  // was renewed in the meantime could appear to have expired.
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
   await tidyMarks(collection, records, options, report);
@@ -132,8 +135,8 @@ async function finishInFullStore(
   { marked, removed }: CollectionReport,
 ): Promise<void> {
   const { inventory } = collection;
-  // The write can still fail, because a store may take minutes to notice the freed space. The old restorable range then stays recorded, and
-  // makes the deleted backups look like a gap.
+  // This write can still fail, because a store may take minutes to notice the freed space. The previously recorded restorable range then
+  // remains, so the deleted backups look like a gap.
   if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
     if (options.acceptsLosses === true) throw refusal;
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
@@ -213,8 +216,8 @@ async function removeDue(
 }
 
 /**
- * Updates the deletion marks to match the plan. It unmarks objects that were deleted or that the policy keeps again, and records the
- * deletions that the store refused.
+ * Updates the marks (records that announce deletions) to match the retention plan. An object is unmarked if it was deleted, or if the
+ * policy now keeps it. Deletions that the store refused are recorded.
  */
 async function tidyMarks(
   { plan }: Collection,
@@ -237,8 +240,8 @@ async function tidyMarks(
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
-    // Rewrite a mark only if it lists an object that is kept. It may go on listing deleted objects, because the store's listing shows that
-    // they are gone.
+    // Rewrite a deletion mark only if it lists an object that is now being kept. A mark may still list objects that were already deleted,
+    // because the store's listing shows that they are gone.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
     const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));

@@ -84,8 +84,8 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
 }
 
 /**
- * Returns the objects to keep for full snapshots whose manifests are temporarily unreadable. Those snapshots may need the objects once
- * their manifests can be read again.
+ * Returns the objects that must be kept because a full snapshot's manifest is temporarily unreadable. That snapshot may need these objects
+ * once its manifest is readable again.
  */
 function neededByUnavailable(inventory: Inventory): Map<string, string> {
   const needed = unknownSpans(inventory).flatMap(({ timeline, from, to }) => {

@@ -33,8 +33,8 @@ export function decideDeltas(
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
-    // Keep a delta that is newer than the newest full snapshot, as long as its timeline is active. Even if a gap precedes the delta, the
-    // gap may still be filled, or a new snapshot may follow.
+    // Keep a delta that is newer than the newest full snapshot, unless a later timeline has replaced the delta's timeline. Do so even if
+    // revisions before the delta are missing, because they may still be uploaded, or a new snapshot may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
     if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');

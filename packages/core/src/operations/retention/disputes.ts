@@ -27,7 +27,7 @@ export interface Dispute extends Parties {
   isSettled: boolean;
 }
 
-/** Returns the short ID of the pin for one of the two histories. */
+/** Returns the short ID of the pin (a protection from deletion) that keeps one of two diverged histories. */
 export function disputePin(side: Side, timeline: number): string {
   return createHash('sha256').update(`${side} ${timeline}`).digest('hex').slice(0, 8);
 }
@@ -88,7 +88,8 @@ export async function openDispute(
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
   const common = { cluster, inventory, dispute, nowMs: Date.now() };
-  // Create the original host's pin last. If it existed without the other pin, readers would conclude that an operator has chosen this host.
+  // Pin the original host's history last. An operator chooses a history by removing the other history's pin, so this pin alone would look
+  // as if the operator had chosen the original host.
   await createPin(store, {
     ...common,
     id: pinId('rival', timeline),
@@ -115,8 +116,8 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
 }
 
 /**
- * Ends the other daemon's timeline by starting a new, empty one. Otherwise, backups of an etcd that has compacted the last revision of that
- * timeline would be appended to it.
+ * Ends the other daemon's timeline (its history in the repository) by starting a new, empty timeline. An etcd that has compacted the old
+ * timeline's last revision cannot be compared with it. Without a new timeline, the backups of that etcd would be appended to the old one.
  * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(

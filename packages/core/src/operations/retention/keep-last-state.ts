@@ -57,8 +57,9 @@ export async function keepLastState(store: ObjectStore, options: LastStateOption
 }
 
 /**
- * Pins the last restorable state before a restore that bumped the revision and therefore stayed in the same timeline. The pin gets an
- * expiry time instead of `endedBy`, because a pin with `endedBy` would be reported as a sign that the cluster has lost its data.
+ * Pins (protects from deletion) the last restorable state before a restore that bumped the revision. Because of the bump, that restore did
+ * not start a new timeline. The pin gets an expiry time instead of the field `endedBy`, because `endedBy` would be reported as a sign that
+ * the cluster has lost its data.
  *
  * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.

@@ -37,8 +37,8 @@ export function keptChains(
   const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
   const clock = clockOf(inventory, options.nowMs);
-  // Interim snapshots are not counted. Otherwise they would displace older snapshots, and a busy cluster would keep less history than a
-  // quiet one.
+  // Interim snapshots, which are taken only to shorten a long series of deltas, are not counted. Otherwise they would displace older
+  // snapshots, and a busy cluster would keep less history than a quiet one.
   const counted = all.filter(({ manifest }) => manifest.interim !== true);
   const wanted = wantedFulls(
     counted.map((full) => ({ key: full.key, reachedMs: reachedMsOf(full) })),
@@ -80,7 +80,7 @@ interface RequiredFulls {
   newest: string | undefined;
   /** The newest full snapshot that has not failed a verification. */
   newestTrusted: string | undefined;
-  /** The newest full snapshot that is not interim. */
+  /** The newest full snapshot, ignoring the extra (interim) snapshots that were taken only to shorten a long series of deltas. */
   newestCounted: string | undefined;
   proven: ProvenState | undefined;
   wanted: ReadonlyMap<string, string>;
@@ -147,8 +147,9 @@ function keptOf(
 }
 
 /**
- * Returns the chain that keeps a pinned revision restorable. It prefers the pin's own full snapshot, then the nearest one below the
- * revision, and finally a later snapshot, from which a restore must remove the newer revisions.
+ * Returns the backup chain to keep so that a pinned revision stays restorable. The first choice is the chain of the full snapshot that the
+ * pin names. The second is the nearest snapshot before the revision. The last is a later snapshot, from which a restore must remove the
+ * newer revisions.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;

@@ -50,8 +50,8 @@ export function nextPromise(
     from: full.revision,
     to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
   }));
-  // The point-in-time window also needs revisions from before its start, back to the full snapshot from which its oldest point in time is
-  // restored.
+  // The point-in-time window also needs some revisions from before its start. Its oldest point in time is restored from an earlier full
+  // snapshot, so all revisions since that snapshot are needed.
   if (windowMs > 0 && lost.length > 0) {
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });

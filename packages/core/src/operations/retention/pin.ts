@@ -38,12 +38,18 @@ export interface PinOptions {
   tag?: string;
   /** The whole id, for a pin that must be found without a listing. */
   id?: string;
-  /** Set for the automatic pin of a timeline's last state: the number of the timeline that followed it. */
+  /**
+   * Set if etcd-ops created the pin to protect the final state of a timeline (one history of the cluster). The value is the number of the
+   * next timeline.
+   */
   endedBy?: number;
-  /** Set for the automatic pin of the state before a mass deletion of keys: the id of that deletion. */
+  /** Set if etcd-ops created the pin to protect the state just before a mass deletion of keys. The value is the ID of that deletion. */
   deletion?: string;
   dispute?: PinRecord['dispute'];
-  /** Keys to decrypt deltas: without them, a time is only as precise as the object names. */
+  /**
+   * The keys that decrypt deltas. Without them, a time can be resolved to a revision only as precisely as the times in the object names
+   * allow.
+   */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -93,8 +99,8 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   await store.put(key, encodePin(record));
   try {
     await requireFreeName(store, options, id);
-    // Read the deletion marks first, and then check that the objects exist. Garbage collection deletes a mark only after the marked
-    // objects. So an object that has no mark, and still exists afterwards, is not being deleted.
+    // Garbage collection marks objects before it deletes them, and deletes each mark last. So read the marks first, and then check that the
+    // objects exist. An object that had no mark and still exists is not being deleted.
     const { marks } = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
     const markedNow = new Set(marks.flatMap(markedKeys));
     const countMarked = (one: RestorePlan): number => keysOf(one).filter((name) => markedNow.has(name)).length;
@@ -140,7 +146,10 @@ export async function requireFreeName(
   });
 }
 
-/** Plans the same revision with the objects that still exist: those of the first plan may have been removed while the pin was written. */
+/**
+ * Plans the restore of the same revision again, using only objects that still exist. Objects of the first plan may have been deleted while
+ * the pin was being written.
+ */
 function planStillThere(inventory: Inventory, { full, revision, timeline }: RestorePlan): RestorePlan {
   const isThere = inventory.timelines.some(({ fulls }) => fulls.some(({ key }) => key === full.key));
   const isFull = revision === full.revision && isThere;

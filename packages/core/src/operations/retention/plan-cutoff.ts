@@ -31,13 +31,13 @@ export interface Cutoff {
   timeline: number;
   revision: number;
   /**
-   * The cutoff as a time, if the user specified it as a time. A full snapshot that has exactly the cutoff's revision but was created before
-   * this time is then replaced too, because its encryption key may have been stolen.
+   * The cutoff as a time, if the user specified a time. A full snapshot from before this time is replaced even if it has exactly the
+   * cutoff's revision, because its encryption key may have been stolen.
    */
   timeMs?: number | undefined;
   /**
    * The time by which the cluster had reached the cutoff revision. The new full snapshot must record this time, because the delta that
-   * recorded it is deleted.
+   * contains the time will be deleted.
    */
   reachedByMs?: number | undefined;
 }
@@ -111,8 +111,8 @@ export function precedes({ timeline, revision }: Cutoff, cutoff: Cutoff): boolea
 }
 
 /**
- * Returns whether the name of an object shows that it has data from before the cutoff. A delta is judged by the revision just before its
- * first change, so a delta that begins at the cutoff counts as older.
+ * Returns whether the name of an object shows that the object has data from before the cutoff. For a delta, the revision just before its
+ * first change is compared with the cutoff. So a delta that begins exactly at the cutoff counts as being from before the cutoff.
  */
 export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
   const parsed = parseObjectKey(key);
@@ -147,8 +147,9 @@ function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
 }
 
 /**
- * Returns the objects that must not be deleted, despite the cutoff, because a pin needs them. A pin at or after the cutoff keeps its
- * original full snapshot only if the snapshot that replaces it would have different etcd users.
+ * Returns the objects that must not be deleted despite the cutoff, because a pin (a protected point in time) needs them. A pin at or after
+ * the cutoff normally switches to a replacement full snapshot. The pin keeps its original snapshot only if the replacement would have
+ * different etcd users.
  */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
   const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
@@ -214,8 +215,8 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   const base = canRestore(own, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
     : undefined;
-  // The cutoff may need a full snapshot of its own. A later full snapshot can restore the cutoff revision too, but does not record the time
-  // of that revision.
+  // A full snapshot at exactly the cutoff revision may be needed. A later full snapshot can restore the cutoff revision too, but does not
+  // record the time of that revision.
   const needsOwn = base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
   if (needsOwn) rebuild.unshift({ source: base, revision, compactAt: revision });
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;

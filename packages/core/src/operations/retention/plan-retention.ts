@@ -19,8 +19,8 @@ import type { RetentionOptions } from './retention-options.ts';
 export function planRetention(inventory: Inventory, policy: RetentionPolicy, options: RetentionOptions): RetentionPlan {
   if (policy.rules.some(({ kind }) => kind === 'always')) return keepAll(inventory);
   const decided = decideObjects(inventory, policy, options);
-  // If clocks were wrong, an object may be kept only because of the time of another object that is deleted. So plan again without the
-  // deleted objects until nothing changes.
+  // Plan again without the objects to be deleted, until the plan stops changing. If clocks were wrong, an object may have been kept only
+  // because of the timestamp of an object that is being deleted.
   for (let left = inventory, found = removableKeys(decided, options); found.length > 0;) {
     left = without(left, new Set(found));
     const again = decideObjects(left, policy, options);

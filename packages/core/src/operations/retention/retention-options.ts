@@ -15,12 +15,13 @@ export interface RetentionOptions {
   /** Milliseconds since the epoch. */
   nowMs: number;
   /**
-   * The grace period for incomplete full snapshots, unusable deltas and new merged deltas. The first two are deleted only when they are
-   * this old. The inputs of a merged delta are deleted only when the merged delta is this old.
+   * The grace period before leftover objects are deleted. Incomplete full snapshots and unusable deltas are deleted only when they are this
+   * old. Small deltas that were merged into a larger delta are deleted only when the larger delta is this old.
    */
   orphanGraceMs: number;
   /**
-   * The states that passed a test restore, most recently tested first. The first one whose full snapshot still exists is kept like a pin.
+   * The states that passed a test restore, most recently tested first. Retention keeps the first of these states whose full snapshot still
+   * exists.
    */
   proven?: readonly ProvenState[];
   /** Current pins, without expired ones. */

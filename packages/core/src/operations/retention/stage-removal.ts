@@ -13,11 +13,14 @@ const CLOCK_SKEW_MS = 60_000;
 export interface StageOptions {
   nowMs: number;
   /**
-   * The time between marking and deleting an object. A reader that chose the object before it was marked must finish, or write a hold,
-   * within this time.
+   * The time between marking an object for deletion and deleting it. A reader, such as a restore, may have chosen the object before it was
+   * marked. Within this time, that reader must finish, or write a hold (a record that delays the deletion).
    */
   graceMs: number;
-  /** True if the store is too full to write marks. Every object that no hold protects can then be deleted without being marked first. */
+  /**
+   * True if the store is too full to write the marks that announce a deletion. Objects are then deleted without a mark, unless a reader has
+   * protected them with a hold record.
+   */
   needsNoMark?: boolean;
 }
 
@@ -58,7 +61,10 @@ export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, opt
   return stage;
 }
 
-/** Returns the holds that are valid now. An unreadable hold counts as a hold on everything, for an hour after it was last written. */
+/**
+ * Returns the holds (records that delay deletions) that are valid now. An unreadable hold protects all objects, for an hour after it was
+ * last written.
+ */
 export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): HoldRecord[] {
   const isLive = ({ record, modifiedAtMs }: StoredRecord<HoldRecord>): boolean =>
     nowMs < modifiedAtMs + record.ttlMs + CLOCK_SKEW_MS;
@@ -77,8 +83,8 @@ export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): 
 }
 
 /**
- * Returns the time at which each marked object may be deleted. The grace period must have passed by the clocks of both the store and the
- * host that wrote the mark.
+ * Returns the time at which each marked object may be deleted. The grace period must have passed according to two clocks: the store's
+ * clock, and the clock of the host that marked the object.
  */
 function dueTimes({ marks }: RetentionRecords, { graceMs }: StageOptions): Map<string, number> {
   const due = new Map<string, number>();
@@ -120,8 +126,8 @@ function isHeld({ keys }: RetentionDecision, { chain }: HoldRecord): boolean {
 }
 
 /**
- * Returns whether a hold on a chain covers an object. It covers all deltas and lease objects for the revisions after the full snapshot,
- * because the reader may choose any of them.
+ * Returns whether an object is protected by a hold (a record that delays deletions) on a backup chain. The hold protects all deltas and
+ * lease objects after the chain's full snapshot, because the reader may choose any of them.
  */
 function isOfChain(parsed: ParsedKey | undefined, chain: NonNullable<HoldRecord['chain']>): boolean {
   const full = parseObjectKey(chain.full);

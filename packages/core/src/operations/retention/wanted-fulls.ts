@@ -68,8 +68,7 @@ function chosenBy(rule: RetentionRule, { fulls, byTime, calendar, clock }: Candi
         const { reachedMs } = full;
         if (reachedMs <= clock.nowMs) newest.set(calendar.numberOf(reachedMs, rule.period), full);
       }
-      // The map is in ascending order of periods, because it was filled in ascending order of times. So its last entries are the newest
-      // periods.
+      // The last entries of the map are the newest periods, because the map was filled from oldest to newest.
       return [...newest.values()].slice(-rule.count);
     }
     case 'exponential': {

@@ -19,9 +19,9 @@ export interface WindowNeed {
 }
 
 /**
- * The window is divided into this many spans, and the first full snapshot of each is kept even if the rules would delete it. This limits
- * the length of chains, so that deltas can be deleted once they leave the window. If only one snapshot at the start of the window were
- * kept, all deltas after it would be needed forever.
+ * The number of spans into which the point-in-time window is divided. The first full snapshot of each span is kept, even if the retention
+ * rules would delete it. This keeps backup chains short, so that deltas can be deleted once they leave the window. If only one snapshot at
+ * the start of the window were kept, all deltas after it would be needed forever.
  */
 const SPANS = 8;
 
@@ -67,8 +67,9 @@ export function windowNeeds(
 }
 
 /**
- * Returns the restorable points on both sides of the window's start: `entry` is the first inside it, and `before` the last outside. If a
- * revision has several known times, the earliest counts, because the revision already existed then.
+ * Returns the restorable points in time on both sides of the window's start. `entry` is the first point inside the window, and `before` is
+ * the last point before the window. If a revision has several known times, the earliest time is used, because the revision already existed
+ * then.
  */
 function bordersOf(
   timeline: TimelineInventory,

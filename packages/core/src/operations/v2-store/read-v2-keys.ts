@@ -23,9 +23,9 @@ const WRITES_OF_REMOVAL = 2;
 const REMOVE_NODE = 1;
 
 /**
- * Reads the users' keys of the v2 API from the data directory of an etcd up to 3.5: those in its newest raft snapshot, and the writes in
- * the log after it. Nothing is changed.
- * @throws EtcdOpsError USAGE when it is no data directory; RAFT_SNAPSHOT_DAMAGED, WAL_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
+ * Reads the keys that users wrote through the v2 API, from a data directory of etcd 3.5 or older. It reads the newest raft snapshot, and
+ * then the later writes in the raft log. The directory is not changed.
+ * @throws EtcdOpsError USAGE if the path is not a data directory; RAFT_SNAPSHOT_DAMAGED, WAL_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Promise<V2Key[]> {
   // Accept a `member` directory in place of a data directory. A recovery keeps the old `member` directory under another name, and the user

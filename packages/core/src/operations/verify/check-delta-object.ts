@@ -19,8 +19,8 @@ export interface CheckDeltaOptions {
   /** The revisions of this delta that other deltas also contain. */
   shared?: Iterable<RevisionSpan> | undefined;
   /**
-   * The SHA-256 with which the delta was written, if the caller knows it. If the checksum at the end of the stored delta equals this value,
-   * the SHA-256 is not recomputed. Only the CRCs are verified, because they cover all other bytes.
+   * The SHA-256 that was computed when the delta was written, if the caller knows it. If the checksum at the end of the stored delta equals
+   * this value, the SHA-256 is not recomputed. Verifying the CRCs is then enough, because they cover every byte except that checksum.
    */
   writtenSha256?: string | undefined;
   /** Buffers that consecutive checks share. */

@@ -18,7 +18,7 @@ export interface RowRange {
   after: Revision;
   /** The last revision to compare. */
   upTo: Revision;
-  /** The file's compact revision: at and below it, compaction may have removed rows, but never changed one. */
+  /** The file's compact revision. Compaction may have removed rows at or below this revision, but it never changes a row. */
   compactRevision: Revision;
 }
 
@@ -145,7 +145,10 @@ export class RowComparison {
   }
 }
 
-/** Returns whether the rows of a leaf and a block have the same boundaries. Only then do equal bytes mean equal rows. */
+/**
+ * Returns whether a bbolt leaf and a delta block divide their bytes into rows at the same offsets. Only then do equal bytes mean equal
+ * rows.
+ */
 function hasSameBorders(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {

@@ -17,12 +17,13 @@ export interface EdgeTimeline {
 }
 
 /**
- * Returns the revision ranges for the consistency check (`edge`), which compares a full snapshot with the deltas before it. The ranges are
- * all revisions that deltas cover above `settledTo` and up to the snapshot's revision, so there are several only if the deltas have gaps.
+ * Returns the revision ranges for the consistency check (`edge`), which compares a full snapshot with the deltas before it. The ranges
+ * contain every revision in the deltas after `settledTo`, up to the snapshot's revision. There is more than one range only if the deltas
+ * have gaps.
  *
  * `settledTo` is the last revision for which earlier consistency checks have a result. If it is 0, the ranges begin after the previous
- * snapshot that was taken from the cluster. A snapshot that was built from these same deltas does not count, because it cannot confirm that
- * the deltas are correct.
+ * snapshot that was taken from the cluster. A snapshot that was built from these same deltas is ignored, because it cannot confirm that the
+ * deltas are correct.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

@@ -18,8 +18,8 @@ export interface ExpectedHash {
 }
 
 /**
- * Checks whether a hash can be compared with a chain. The chain must reach the hash's revision, and must not be compacted further than the
- * database that was hashed.
+ * Checks whether a HashKV result can be compared with a backup chain (a full snapshot and its deltas). The chain must reach the revision of
+ * the hash. The chain's compact revision must not be higher than that of the hashed database.
  * @returns the reason why they cannot be compared, or undefined if they can.
  */
 export function unusableReason(

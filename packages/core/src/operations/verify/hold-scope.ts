@@ -5,9 +5,9 @@ import { holdObjects } from '../retention/hold.ts';
 import { scopeOf, type VerifyScope } from './verify-scope.ts';
 
 /**
- * Lists a repository for `verify`, and writes holds that keep garbage collection from deleting its objects until the result is disposed.
- * The first hold covers the whole repository. For the scope `newest`, it is then replaced by holds on only the verified chains, because
- * frequent scheduled verifications would otherwise block garbage collection forever.
+ * Lists a repository for `verify`, and writes holds, which are records that keep garbage collection from deleting objects. The holds last
+ * until the result is disposed. At first, one hold covers the whole repository. For the scope `newest`, it is then replaced by holds on
+ * only the backups being verified. Otherwise frequent scheduled verifications would block garbage collection forever.
  * @throws EtcdOpsError NO_BACKUP, STORE_..., CANCELLED.
  */
 export async function holdScope(

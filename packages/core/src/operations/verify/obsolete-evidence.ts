@@ -12,8 +12,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 /** The maximum number of recorded hashes per timeline. With one hash every five minutes, this covers the last month. */
 const WITNESSES_MAX = 10_000;
 /**
- * The number of verification results that are kept per full snapshot and kind, for later investigation. Conclusive and inconclusive results
- * are counted separately.
+ * The number of verification results to keep for later investigation, for each full snapshot and each kind of verification. Conclusive and
+ * inconclusive results are counted separately.
  */
 const PROOFS_MAX = 5;
 /**

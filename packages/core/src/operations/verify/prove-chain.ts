@@ -32,8 +32,8 @@ export interface ProveChainOptions {
   /** The last revision to restore: the revision of the full snapshot, or one that its deltas reach. */
   to: number;
   /**
-   * Later full snapshots from the cluster, each of which provides a HashKV to compare. A snapshot that cannot be compared with the chain is
-   * reported as `unusable`.
+   * Full snapshots that were taken from the cluster after `full`. The HashKV of each is compared with the restored database. A snapshot
+   * that cannot be compared is reported as `unusable`.
    */
   fulls?: readonly FullEntry[];
   /**
@@ -41,7 +41,10 @@ export interface ProveChainOptions {
    * computed.
    */
   hashesOfFulls?: readonly ExpectedHash[] | undefined;
-  /** The database file of `full`, if it was already fetched. It is not changed, because the chain is restored as an overlay on it. */
+  /**
+   * The database file of `full`, if it was already fetched. The test restore does not change this file, because it writes changed pages to
+   * a separate file.
+   */
   unpacked?: UnpackedFull | undefined;
   /** Hashes from the running cluster. */
   witnesses?: readonly ExpectedHash[];
@@ -191,8 +194,8 @@ async function expectedHashes(
 }
 
 /**
- * Returns the compact revision to use for hashing the full snapshot `later`. It is the higher of the compact revisions of `later` and of
- * the chain's own snapshot, `start`.
+ * Returns the compact revision to use for hashing the full snapshot `later`. Both `later` and `start`, the snapshot being restored, have a
+ * compact revision, and the higher one is returned.
  */
 export function comparedCompaction(start: FullEntry, later: FullEntry): number {
   return Math.max(start.manifest.compactRevision, later.manifest.compactRevision);

@@ -81,9 +81,9 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 }
 
 /**
- * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared. A restore
- * that bumps the revision stays in the same timeline, and the earlier deltas of that timeline may come from an etcd that had restarted
- * empty.
+ * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared, because
+ * they may come from an etcd that had restarted empty. Those deltas can be in the same timeline, because a restore that bumps the revision
+ * does not start a new timeline.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
@@ -163,8 +163,8 @@ async function compareSpan(
     differing = entry;
     break;
   }
-  // Verify the delta's checksums before reporting a difference. If they fail, the delta is damaged, and the histories have not necessarily
-  // diverged.
+  // Verify the delta's checksums before reporting a difference. A wrong checksum means that the delta is damaged, so the difference does
+  // not show that the histories have diverged.
   const check = { store, spoolDir, identities, claims: [], signal };
   if (differing !== undefined) await checkDeltaObject({ ...check, entry: differing });
   rows.finish();
@@ -175,8 +175,8 @@ async function compareSpan(
 }
 
 /**
- * Adds the delta's key to any error from reading its blocks. The full snapshot is read at the same time, so it would otherwise be unclear
- * which file caused the error.
+ * Adds the delta's object name to any error from reading its blocks. The full snapshot is read at the same time, so it would otherwise be
+ * unclear which file caused the error.
  */
 async function* blamingRows(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
   try {

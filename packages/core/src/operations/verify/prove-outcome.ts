@@ -23,7 +23,10 @@ export interface RehearsedRestore extends Pick<
  * contact etcd.
  */
 export interface Rehearsal {
-  /** Returns the reason why this host currently has too few resources to start an etcd for the plan, or undefined if it has enough. */
+  /**
+   * Checks whether this host currently has the resources to start an etcd from the restored data. Returns the reason if it does not, and
+   * otherwise undefined.
+   */
   obstacle(plan: RestorePlan): string | undefined;
   /** True if the user requested the boot test, so that a verification without it is incomplete. */
   isRequired: boolean;

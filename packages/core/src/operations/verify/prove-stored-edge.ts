@@ -12,7 +12,7 @@ export interface ProveStoredEdgeOptions extends Omit<ProveEdgeOptions, 'timeline
   full: FullEntry;
 }
 
-/** The maximum number of earlier consistency checks to read if one of them failed. Otherwise only the newest is read. */
+/** The maximum number of results of earlier consistency checks to read. More than the newest result is read only if a check has failed. */
 const EDGES_READ_MAX = 200;
 
 /**

@@ -5,8 +5,9 @@ import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**
- * Returns whether a missing object during `verify` was deleted by concurrent garbage collection, rather than lost. It lists the repository
- * again. The deletion is harmless if it made no revision unrestorable, apart from those before the oldest remaining full snapshot.
+ * Returns whether an object that `verify` could not find was deleted by concurrent garbage collection, rather than lost. To find out, the
+ * repository is listed again. The deletion is harmless if it made no revision unrestorable. Revisions before the oldest remaining full
+ * snapshot are ignored.
  */
 export async function wasRemovedMeanwhile(
   error: unknown,

@@ -4,7 +4,7 @@ import type { RevisionSpan } from './edge-span.ts';
 
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
-/** Two deltas with different rows for revisions that both contain. */
+/** Two deltas that cover the same revisions, but contain different rows for them. */
 export interface Disagreement<Entry> {
   one: Entry;
   other: Entry;

@@ -299,8 +299,9 @@ class Verification {
       await this.#readFulls(target.fulls);
       await using unpacked = await this.#readFull(target.full);
       const copy = unpacked?.isCopy === true ? unpacked : undefined;
-      // Avoid copying an uncompressed, unencrypted local snapshot twice. If a boot test follows, the test restore here reads the snapshot
-      // in place. The boot test then makes the only copy, verifies its CRCs, and measures the time of a real restore.
+      // A local snapshot without compression or encryption should be copied only once. If a boot test (starting an etcd on the restored
+      // data) follows, this test restore reads the snapshot without copying it. The boot test then copies the snapshot, verifies its CRCs,
+      // and measures the time of a real restore.
       const isRehearsed =
         target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
       const chain = await proveChain({

@@ -22,7 +22,10 @@ export interface ChainTarget {
   timeline: TimelineInventory;
   full: FullEntry;
   to: number;
-  /** The later full snapshots within the chain that were taken from the cluster. The restored chain is compared with them. */
+  /**
+   * The later full snapshots that were taken from the cluster at revisions that this chain covers. The restored data is compared with these
+   * snapshots.
+   */
   fulls: FullEntry[];
 }
 
@@ -58,8 +61,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
         ...(timeline === undefined ? {} : { timeline }),
       });
       const found = timelineOf(inventory, plan.timeline);
-      // If the revision is older than the full snapshot, test the whole snapshot. That includes all of its rows up to the requested
-      // revision.
+      // If the requested revision is older than the full snapshot, test the whole snapshot. That test also covers the snapshot's rows up to
+      // the requested revision.
       const target = targetOf(found, plan.full, Math.max(revision, plan.full.revision));
       const deltas = withOverlaps(found, plan.deltas, { from: plan.full.revision, to: revision });
       return { fulls: [plan.full], deltas, targets: [target], timeline: plan.timeline };
@@ -92,9 +95,9 @@ function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
 }
 
 /**
- * Selects the chain that a restore of the newest state uses, and the chain before it. The earlier chain is compared with the newest
- * snapshot from the cluster, so that this snapshot and the deltas before it confirm each other. If the newest snapshot was built from other
- * backups, the newest snapshot from the cluster is tested too.
+ * Selects two backup chains to test: the chain that restores the newest state, and the chain before it. The earlier chain is compared with
+ * the newest full snapshot that was taken from the cluster. That comparison verifies both the snapshot and the deltas before it. If the
+ * newest snapshot was built from other backups, the newest snapshot that was taken from the cluster is tested too.
  */
 function newestOf(inventory: Inventory): Scoped {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);

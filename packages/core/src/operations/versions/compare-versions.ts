@@ -23,10 +23,10 @@ const RECORD_VERSIONS_READ_MAX = 50;
 type Signal = AbortSignal | undefined;
 
 /**
- * Returns whether the later of two object versions is only a second upload of the same content, as happens after a retry or a copy. Equal
- * content tags (such as ETags) are sufficient. With KMS encryption or different part sizes, equal bytes get different tags, so the bytes
- * are compared then. Two age encryptions always differ, so encrypted deltas count as equal if they have the same size and were uploaded at
- * about the same time.
+ * Returns whether the later of two object versions is just a second upload of the same content, as after a retry or a copy. Equal content
+ * tags (such as ETags) show that it is. If the tags differ, the bytes are compared, because KMS encryption or different part sizes give
+ * equal bytes different tags. Encrypting a delta twice with the `age` tool always gives different bytes. So encrypted deltas count as equal
+ * if they have the same size and were uploaded at about the same time.
  */
 export async function isSameObject(
   versions: StoreVersions,
@@ -61,8 +61,8 @@ const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown
 };
 
 /**
- * Finds the object version that corrupted a record. If the newest versions in `contents` cannot be decoded, this returns the oldest of
- * those versions.
+ * Finds the object version that corrupted a record. It goes back from the newest version in `contents`, and returns the earliest version of
+ * the unbroken series that cannot be decoded.
  */
 export async function firstUnreadableRecord(
   versions: StoreVersions,

@@ -208,7 +208,10 @@ export async function extendLocks(
   return report;
 }
 
-/** Extends a lock and reads it back. A refusal is not a failure if another process has already locked the object for longer. */
+/**
+ * Extends an object lock and reads it back. If the store refuses because another process has already locked the object for longer, the
+ * extension counts as successful.
+ */
 async function extendOne(
   store: ObjectStore,
   { key, retainUntilMs, mode }: LockChange,

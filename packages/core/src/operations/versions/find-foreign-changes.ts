@@ -13,7 +13,7 @@ import { firstUnreadableRecord, isSameObject } from './compare-versions.ts';
 import { readOwnDeletions, type OwnDeletions } from './own-deletions.ts';
 import { newestStateBefore, type PastState, type ObjectHistory } from './past-states.ts';
 
-/** A deletion or overwrite of an object that something other than etcd-ops made, and that has not been undone since. */
+/** A deletion or overwrite of an object that was not made by etcd-ops, and has not been undone. */
 export interface ForeignChange {
   key: string;
   kind: 'deleted' | 'replaced';
@@ -43,8 +43,8 @@ export interface ForeignChangeOptions {
 }
 
 /**
- * The kinds of objects that only garbage collection deletes, after marking them. Pins, verification results and other records are deleted
- * without a mark, so there is no way to find out who deleted them.
+ * The kinds of objects that etcd-ops deletes only in garbage collection, after announcing the deletion in a mark record. Pins, verification
+ * results and other records are deleted without a mark, so there is no way to find out who deleted them.
  */
 const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'cluster',
@@ -57,7 +57,7 @@ const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
 ]);
 /** The kinds of records that etcd-ops overwrites regularly. All other objects are written only once. */
 const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
-/** The kinds of records that can be ended by overwriting them with `ENDED_RECORD`. Such an overwrite counts as a deletion. */
+/** The kinds of records that etcd-ops may cancel by overwriting them with `ENDED_RECORD`. That overwrite counts as a deletion. */
 const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark']);
 const READS_PARALLEL = 16;
 

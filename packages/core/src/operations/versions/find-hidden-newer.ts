@@ -91,8 +91,8 @@ async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal
 }
 
 /**
- * Returns the first deleted backups that are newer than the planned revision. If a page of the listing ends among irrelevant keys, the next
- * page starts at the next range of relevant keys.
+ * Lists the object versions until it finds deleted backups that are newer than the revision to restore, and returns those backups. Between
+ * pages, the listing skips ranges of keys that cannot contain newer backups.
  */
 async function listDeleted(versions: StoreVersions, search: Search, signal: AbortSignal): Promise<string[]> {
   const { inventory, plan, only } = search;
@@ -103,7 +103,7 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
     ...['delta', 'full'].map((kind) => ({ from: above(kind, plan.revision), to: `${folder}${kind}/${LAST}` })),
     { from: folder + LAST, to: prefix + LAST },
   ];
-  // Start the listing after the last existing delta, even if the planned revision is higher. A delta's name begins with its first revision,
+  // Start the listing after the last existing delta, even if the revision to restore is higher. Deltas are sorted by their first revision,
   // and a deleted delta may begin before the newest full snapshot but end after it.
   const { deltas } = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)!;
   const reached = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
@@ -124,8 +124,8 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
 
 /**
  * Returns a function that tests whether an object is a deleted backup of the current cluster. A folder that was emptied and reused still
- * has old object versions from an earlier cluster, possibly with higher revisions. They are ignored, because both the time in their names
- * and their upload time show that they are older.
+ * has object versions from an earlier cluster, possibly with higher revisions. Those versions are ignored. They are recognised by the time
+ * in their names and by their upload time, which are both too old for the current cluster.
  */
 function deletionTest(search: Search): (history: KeyHistory) => boolean {
   const { store, plan } = search;

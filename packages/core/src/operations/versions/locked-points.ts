@@ -107,8 +107,8 @@ export async function readProtection(
       .toReversed()
       .filter((part, at) => (count += part.deltas.length + 2) <= LOCKS_READ_MAX || at === 0);
     const locks = await readObjectLocks(store, read.flatMap(keysOfPart), signal);
-    // If no object has a visible lock despite a default lock period, the result is unknown. S3 omits the lock from its response, without an
-    // error, if the permission to read it is missing.
+    // If the bucket has a default lock period but no object shows a lock, the protection is unknown. Without the permission to read locks,
+    // S3 omits them from its responses and reports no error.
     if (objectLock?.defaultDays !== undefined && [...locks.values()].every((lock) => lock === undefined)) {
       return {
         kind: 'unknown',
@@ -144,9 +144,10 @@ export interface LockEnds {
 }
 
 /**
- * Returns the time until which a delta's revisions should be protected, which is normally the end of the delta's own lock. A merged delta
- * may extend past the next full snapshot, and its lock may have been extended for that later chain. In that case, only the delta's original
- * lock period counts. Otherwise each chain would keep the previous chain locked, and no lock would ever expire.
+ * Returns the time until which a delta's revisions should be protected. Normally that is the expiry of the delta's object lock. But a
+ * merged delta may extend past the next full snapshot, and its lock may have been extended for that snapshot's backup chain. For such a
+ * delta, the expiry of its original lock is returned. Otherwise each chain would keep the previous chain locked, and no lock would ever
+ * expire.
  */
 export function meantUntilMs({ to }: ChainPart, { key, last, modifiedAtMs }: DeltaEntry, ends: LockEnds): number {
   if (last <= to) return ends.of(key);

@@ -18,7 +18,7 @@ export interface OwnDeletions {
 }
 
 interface Mark {
-  /** The start of the period in which a deletion is attributed to this version of a mark record, by the store's clock. */
+  /** Deletions from this time on, by the store's clock, are attributed to this version of the mark (the record that announced them). */
   fromMs: number;
   untilMs: number;
 }
@@ -37,8 +37,8 @@ export async function readOwnDeletions(
   const marks = await readMarks(versions, histories, options);
   const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
   const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
-  // Garbage collection never deletes the newest full snapshot, so a mark that lists it was forged. That mark and all later ones are
-  // ignored.
+  // A mark is a record that announces deletions. Garbage collection never deletes the newest full snapshot, so a mark that lists this
+  // snapshot was forged. That mark and all later marks are ignored.
   const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
   const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
   const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;
@@ -53,8 +53,9 @@ export async function readOwnDeletions(
 }
 
 /**
- * Returns the time before which it is unknown who made a deletion. The mark records for older deletions may have expired: a lifecycle rule
- * deletes the old versions of a mark and of the marked objects on the same day, in any order.
+ * Returns the time before which it is unknown who made a deletion. Garbage collection announces its deletions in mark records, but the
+ * marks for older deletions may have expired. A lifecycle rule removes the old versions of a mark and of the marked objects on the same
+ * day, in any order.
  */
 function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefined; nowMs: number }): number {
   const days = (bucket?.lifecycle ?? []).flatMap(({ expireVersionsAfterDays }) => expireVersionsAfterDays ?? []);
@@ -62,8 +63,9 @@ function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefin
 }
 
 /**
- * How long after a mark record was deleted the deletion of its objects is still attributed to garbage collection. With two concurrent runs,
- * one may delete the mark while the other is still deleting the marked objects.
+ * Garbage collection announces deletions in a mark record, and deletes the mark afterwards. Deletions of the marked objects are still
+ * attributed to garbage collection for this long after the mark is gone. The reason is that one run may delete the mark while a concurrent
+ * run is still deleting the objects.
  */
 const MARK_LINGERS_MS = 3_600_000;
 

@@ -23,9 +23,9 @@ export interface ObjectHistory extends KeyHistory {
 const MOMENTS_MAX = 64;
 
 /**
- * Chooses the past times at which to read a bucket whose backups were deleted or overwritten. `whole` is just before the first change.
- * `newest` is just before a later change, if a newer revision can be restored from that state. For example, if a script deleted one old
- * delta last week, the backups since then must still be usable.
+ * Chooses the past times at which to read a bucket whose backups were deleted or overwritten. `whole` is the state just before the first of
+ * these changes. `newest` is the state just before a later change, and is set only if that state can restore a newer revision. For example,
+ * if a script deleted one old delta last week, the backups made since then must still be usable.
  * @param changeTimes The times of the changes in ascending order. There must be at least one.
  */
 export function newestStateBefore(

@@ -8,14 +8,16 @@ import { requireOfChain } from '../append-deltas.ts';
 import type { ChainLeases } from '../chain-leases.ts';
 import { fetchDeltas, type FetchDeltasOptions } from '../fetch-deltas.ts';
 
-/** A delta of a plan, with the revisions that it contributes: those after `after`, up to `to`. */
+/** A delta in a restore plan. The restore takes from it the revisions after `after`, up to and including `to`. */
 export interface ChainLink {
   entry: DeltaEntry;
   after: Revision;
   to: Revision;
 }
 
-/** Returns the deltas of a plan, each with the range of revisions that it adds to those before it. */
+/**
+ * Returns the deltas of a restore plan. Each comes with the range of revisions that the full snapshot and the earlier deltas do not cover.
+ */
 export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   let reached = full.revision;
   return deltas.map((entry) => {
@@ -58,7 +60,8 @@ export class ChainDeltas {
   #bytesOpened = 0;
 
   /**
-   * `first` is a position above those of the full snapshot's rows. `onBytes` receives the total size of the deltas that were opened so far.
+   * `first` is the position (sequence number) at which the deltas' rows begin. It must be higher than the position of every row in the full
+   * snapshot. `onBytes` receives the total size of the deltas that were opened so far.
    */
   constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
     this.#plan = plan;

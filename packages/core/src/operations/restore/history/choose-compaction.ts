@@ -26,8 +26,8 @@ export interface Compaction {
 
 export interface ChainSizes {
   /**
-   * The total size of the rows that have not been read yet and that could be kept as history: the snapshot's rows above `lowest`, and the
-   * rows of the deltas.
+   * The total size of the unread rows that could be kept as history. These are the rows of the deltas, and the full snapshot's rows after
+   * the revision `lowest`.
    */
   unreadBytes: number;
   /** The size of all buckets other than `key`. */
@@ -38,7 +38,10 @@ export interface ChainSizes {
 export type SurveyOutcome =
   /** The database fits its size limits when it is compacted at the lowest allowed revision. */
   | { kind: 'at-lowest'; compaction: Compaction }
-  /** The survey has read past the compact revision, so a new chooser must read the full snapshot again with these sizes. */
+  /**
+   * The first pass has already read past the compact revision. A new `CompactionChooser` must read the full snapshot again, using these
+   * sizes.
+   */
   | { kind: 'in-full'; sizes: ChainSizes }
   /** The compact revision lies in the deltas, so the same chooser continues with their rows. */
   | { kind: 'in-deltas' };
@@ -49,16 +52,19 @@ interface ChooserOptions {
    * True if the size of the full snapshot's rows is not known yet. The chooser then measures it, and decides nothing before `endSurvey`.
    */
   isSurvey?: boolean;
-  /** Keeps only the keys with these prefixes. Rows above the compact revision are not filtered, so the limits must allow no history. */
+  /**
+   * Keeps only the keys with these prefixes. Rows after the compact revision are not filtered, so `limits` must be set to keep no history.
+   */
   onlyPrefix?: readonly Uint8Array[] | undefined;
 }
 
 /**
- * Chooses the compact revision of a restored database: the lowest one, from `limits.lowest` on, at which the file fits its size limits.
+ * Chooses the compact revision of a restored database. It picks the lowest revision at which the file fits its size limits, but no revision
+ * below `limits.lowest`.
  *
- * The caller passes in the rows of the full snapshot and the deltas in order. Compacted at revision C, a database holds the rows that are
- * live at C plus all later rows, whose total size is known beforehand. So reading can stop at the first C at which the file fits, and only
- * the keys that exist at C are held in memory.
+ * The caller passes in the rows of the full snapshot and the deltas in order. A database that is compacted at revision C holds the keys
+ * that exist at C, plus all later rows. The total size of the later rows is known in advance. So reading can stop as soon as the file fits,
+ * and only the keys that exist at C are held in memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -73,7 +79,7 @@ export class CompactionChooser {
   #revision: Revision = -1;
   /** The size limit that the database would exceed at the most recently rejected compact revision. */
   #exceeded: KeptBy | undefined;
-  /** The compaction at `limits.lowest`. It is saved because later rows may show that it is acceptable after all. */
+  /** The result of compacting at `limits.lowest`. It is saved even if it is too large, because later rows may raise the size limit. */
   #atLowest: Compaction | undefined;
   #isSurvey: boolean;
   #surveyedBytes = 0;
@@ -149,8 +155,8 @@ export class CompactionChooser {
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
     const found = this.#tryCompactAt(revision);
-    // Reconsider the lowest compaction. The original cluster's database was at least as large as its live keys, even if a smaller size was
-    // recorded earlier.
+    // Check again whether compacting at the lowest revision is acceptable. The original cluster's database was at least as large as its
+    // live keys, even if the backups recorded a smaller size earlier.
     const atLowest = this.#atLowest;
     const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };

@@ -20,8 +20,8 @@ export interface RowTarget {
 
 /**
  * Copies the rows that survive a compaction from a full snapshot and its deltas into the empty bucket `key` of a new database. This is the
- * second pass of a restore that drops history. The first pass (`scanChain`) listed the survivors by position, a number that ascends through
- * all rows of the chain. Leaves, deltas and blocks without a kept row are skipped.
+ * second pass of a restore that drops history. The first pass (`scanChain`) listed the surviving rows by position, which is an ascending
+ * number across the snapshot and the deltas. bbolt leaves, deltas and blocks that contain no surviving row are skipped.
  * @throws DamagedObjectError naming the full snapshot or the delta.
  */
 export async function copyKeptRows(

@@ -5,8 +5,8 @@ import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
 import type { DatabaseOutcome } from './keep-history.ts';
 
 /**
- * The space that the first write needs. etcd refuses a write if the file and the request together reach the quota, and starting etcd
- * already adds some pages.
+ * The part of the quota that must stay free for the first write after a restore. etcd refuses a write if the database file and the request
+ * together reach the quota. Starting etcd also adds some pages to the file.
  */
 const FIRST_WRITE_BYTES = 64 * 1024;
 

@@ -4,7 +4,7 @@ import { Page, type LeafView } from '../../../formats/bolt/page.ts';
 import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
 
-/** A row's position is the ordinal of its leaf times this number, plus its index in the leaf. */
+/** The multiplier for numbering rows. A row's position is `leaf number * LEAF_POSITIONS + index of the row in its bbolt leaf`. */
 const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
 
 /**
@@ -14,7 +14,7 @@ const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
 export class FullLeaves {
   /** Position of the first row of the leaf that was yielded last. */
   first = 0;
-  /** A position above those of all rows. */
+  /** A position (sequence number) that is higher than the position of every row in the full snapshot. */
   readonly end: number;
   readonly file: BoltFile;
   readonly #pages: number[] = [];

@@ -24,21 +24,21 @@ const SAMPLE_ERROR_BYTES = 2_000_000;
  */
 const QUOTA_SHARE = 0.9;
 /**
- * If the backups record no quota, a restore from a full snapshot below this size does not produce a larger database than the snapshot. The
- * cluster may have a small quota, and only the snapshot's own size is known to fit into it. Compacting such a small file is cheap. For a
- * larger snapshot, etcd's default quota is assumed.
+ * The size below which a full snapshot counts as small. If the backups record no quota, the database restored from a small snapshot is kept
+ * no larger than the snapshot. The reason is that the cluster may have a small quota, and only the snapshot's size is known to fit.
+ * Compacting a small file is cheap. For a larger snapshot, etcd's default quota is assumed.
  */
 const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
 /**
- * An exception to `SMALL_FILE_BYTES`: deltas are still appended if they enlarge the snapshot by at most this fraction. If so little growth
- * exceeds the quota, the cluster was about to exceed it anyway.
+ * An exception to `SMALL_FILE_BYTES`: deltas are appended without a compaction if they enlarge the snapshot by at most this fraction. If
+ * even this growth exceeds the quota, the original cluster was about to exceed its quota anyway.
  */
 const SMALL_GROWTH_SHARE = 0.01;
 /** Maximum headroom for new writes when a small full snapshot is compacted. etcd's largest request has 1.5 MiB by default. */
 const SMALL_ROOM_BYTES = 2_000_000;
 /**
- * The share of additional history that fits without a larger file, because etcd fills bbolt leaves to at most 90%, while a restore packs
- * them densely.
+ * The fraction of extra history that a restored file can hold without being larger than etcd's own file. etcd fills bbolt leaves to at most
+ * 90%, but a restore packs them densely.
  */
 const DENSE_GAIN_SHARE = 1 / 16;
 
@@ -153,8 +153,9 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
 type SizeLimits = Omit<HistoryLimits, keyof Quota | 'lowest' | 'lowestBy' | 'highest'>;
 
 function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: ClusterFacts, quota: Quota): SizeLimits {
-  // If no database size was recorded, use the size of the full snapshot. If the snapshot is later than the restored revision, its size says
-  // nothing about that revision, so 0 is used. An overlay still uses the snapshot's size, because it takes no disk space.
+  // If no database size was recorded, use the size of the full snapshot. A snapshot that is later than the restored revision says nothing
+  // about the size at that revision, so 0 is used instead. The exception is an overlay (a file of changed pages on top of the snapshot),
+  // for which the snapshot takes no extra disk space.
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
   const roomBytes = roomOf(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';

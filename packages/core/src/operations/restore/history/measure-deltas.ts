@@ -27,7 +27,10 @@ export class DeltaSizes {
     this.#links = linksOf(options.plan);
   }
 
-  /** Returns an upper bound for the size. It includes the rows of the first and the last delta that are outside the planned revisions. */
+  /**
+   * Returns an upper bound for the size. The first and last deltas are counted whole, even if some of their rows are outside the revisions
+   * to restore.
+   */
   async atMost(): Promise<number> {
     return await this.#sum((link) => this.#whole(link));
   }

@@ -29,7 +29,8 @@ export interface OpenChainOptions extends HistoryOptions {
 export interface OpenedChain extends Chain, AsyncDisposable {
   fetched: FetchedFull;
   /**
-   * Verifies the parts of a full snapshot that no pass has read, if it is read in place. A restore reports damage anywhere in an object.
+   * Verifies the unread parts of a full snapshot that is read directly from the store's directory. A restore must report damage anywhere in
+   * a backup file, even in parts that it does not need.
    */
   checkUnread(): Promise<void>;
 }
@@ -56,8 +57,8 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     ...place,
     onBytes: options.onFullBytes,
   });
-  // `lower` is the stored full snapshot if it is read in place. Its `runs` verify the CRC of each block on first read. A large full
-  // snapshot is verified on another thread instead, so its leaves are read without `runs`.
+  // `lower` is set if the full snapshot is read directly from the store's directory. `lower.runs` verifies the CRC of each block when the
+  // block is first read. A large full snapshot is verified on another thread instead, so it is read without `runs`.
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
   await using opened = new AsyncDisposableStack();

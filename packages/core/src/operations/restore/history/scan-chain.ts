@@ -26,7 +26,7 @@ export interface Chain {
   deltas: ChainDeltas;
   /** Size of the rows that the deltas contribute. */
   deltaBytes: number;
-  /** Waits for the thread that verifies a large full snapshot while its leaves are read, if there is one. */
+  /** Waits until the background verification of the full snapshot has finished. Only large snapshots are verified in the background. */
   checkRead(): Promise<void>;
 }
 
@@ -42,8 +42,8 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
     // If the full snapshot is damaged, report that instead, because it is the cause of the other error.
     await chain.checkRead();
   }
-  // The scan discards the records of expired leases as it advances. If the chosen compact revision is earlier than the point up to which
-  // they were discarded, the lease records must be read again.
+  // The scan discards the records of expired leases as it advances. If it has discarded records beyond the chosen compact revision, the
+  // lease records must be read again.
   if (compaction.revision < (chain.deltas.leases?.leaseIndex.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefix } = options;
   if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
