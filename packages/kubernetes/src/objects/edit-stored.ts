@@ -9,8 +9,8 @@ import type { JsonObject } from './stored-object.ts';
 /** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
 /**
- * Protobuf field numbers. `OBJECT` is the field of runtime.Unknown that contains the object. The next constant is the field of the object
- * that contains its metadata. The remaining constants are fields of ObjectMeta.
+ * Protobuf field numbers. `OBJECT` is the field of runtime.Unknown that contains the object. `METADATA` is the object's metadata field. The
+ * remaining constants are fields of ObjectMeta.
  */
 const OBJECT = 2;
 const METADATA = 1;

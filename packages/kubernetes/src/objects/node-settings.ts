@@ -25,8 +25,8 @@ export function nodeSettingNames(node: JsonObject): string[] {
 }
 
 /**
- * Copies the user-set labels and taints of a deleted Node (`old`) to the Node that its kubelet has registered since (`now`). Returns
- * undefined if none is missing.
+ * Copies the labels and taints that users had set on a deleted Node (`old`) to the Node that the kubelet registered again (`now`). Returns
+ * undefined if `now` already has all of them.
  */
 export function withNodeSettings(now: JsonObject, old: JsonObject): JsonObject | undefined {
   const wanted = settingsOf(old);

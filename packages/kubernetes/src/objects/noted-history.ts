@@ -117,7 +117,7 @@ class LastObjects {
     const plain = put && (this.#decrypt?.(key, put.value) ?? put.value);
     const view = plain && Buffer.from(plain.buffer, plain.byteOffset, plain.length);
     const form = view && objectFormOf(view, 0, view.length);
-    // The value is copied, because a view would keep its whole block in memory.
+    // Copy the value, because a view would keep the whole buffer around it in memory.
     const value = form === undefined || form === 'encrypted' ? undefined : Buffer.from(view!);
     if (value === undefined && this.#values.size === 0) return undefined;
     const name = key.toString('latin1');
@@ -132,8 +132,8 @@ class LastObjects {
   }
 
   /**
-   * Adds the earlier values of keys that are not cached. A key that was deleted meanwhile gets its old value back, which is harmless: the
-   * next write of that key creates it, so no previous value is looked up.
+   * Adds values from `earlierObjects` for the keys that are not in this cache. A key that has since been deleted gets its old value back.
+   * That is harmless, because the next write of that key is a creation, for which no previous value is looked up.
    */
   fallBackOn(earlierObjects: LastObjects): void {
     for (const [name, value] of earlierObjects.#values) {

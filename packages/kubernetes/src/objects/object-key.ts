@@ -5,7 +5,7 @@ import { resourceAt } from './resources.ts';
 export interface ObjectLocation {
   /** The resource name as `kubectl get` accepts it, such as `services` or `certificates`. */
   plural: string;
-  /** The API group, or `''` for the core group. For a built-in kind that has moved, it is the current group. */
+  /** The API group, or `''` for the core group. If a built-in kind has moved between API groups, this is its current group. */
   group: string;
   /** The kind, which is known only for built-in kinds, because the key of a custom resource does not contain it. */
   kind: string | undefined;

@@ -21,7 +21,7 @@ const OWNER_UID = (4 << 3) | 2;
 const OWNER_IS_CONTROLLER = 6 << 3;
 
 /**
- * Reads an object's owners and deletion state. Of a protobuf value, only the metadata is decoded. Returns undefined for an encrypted or
+ * Reads an object's owners and deletion state. For a protobuf value, only the metadata is decoded. Returns undefined for an encrypted or
  * unreadable value.
  */
 export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
@@ -39,8 +39,8 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
 }
 
 /**
- * Returns whether an object has a deletionTimestamp. It is fast enough to scan a whole day of writes, because JSON and CBOR are decoded
- * only if they contain that field name.
+ * Returns whether an object has a deletionTimestamp. It is fast enough to scan a whole day of writes, because a JSON or CBOR value is
+ * decoded only if it contains the text `deletionTimestamp`.
  */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {
   const bytes = withoutCompression(value);

@@ -74,12 +74,15 @@ export function namesReleaseRecord(bytes: Buffer, start: number, end: number): b
   return beginsWith(bytes, nameStart(bytes, start, end), end, RECORD_NAME);
 }
 
-/** Whether a key looks like that of a Namespace or a CRD. These are called containers, because deleting one deletes the objects in it. */
+/**
+ * Returns whether an etcd key looks like the key of a Namespace or a CRD. This code calls both "containers", because deleting a Namespace
+ * or CRD also deletes the objects that belong to it.
+ */
 export function namesContainer(bytes: Buffer, start: number, end: number): boolean {
   return isInFolder(bytes, start, end, NAMESPACES) || isInFolder(bytes, start, end, DEFINITIONS);
 }
 
-/** Whether a key ends like that of a PersistentVolume or a claim. */
+/** Returns whether the end of an etcd key matches the key of a PersistentVolume or a PersistentVolumeClaim. */
 export function namesVolume(bytes: Buffer, start: number, end: number): boolean {
   return isInFolder(bytes, start, end, VOLUMES) || isInFolder(bytes, start, nameStart(bytes, start, end) - 1, CLAIMS);
 }

@@ -69,14 +69,14 @@ export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined 
 }
 
 /**
- * Returns the rest of an encryption key's name if that name contains a colon. This is ambiguous, because a colon also ends the name, and
- * the ciphertext after it may look like more of the name, so each provider needs its own heuristic. Source of the layouts:
- * k8s.io/apiserver, pkg/storage/value/encrypt.
+ * Returns the part of an encryption key's name after the first colon, if the name contains one. In a stored value, a colon also separates
+ * the name from the ciphertext, and the ciphertext may look like text. So each provider needs its own heuristic to find the end of the
+ * name. Source of the layouts: k8s.io/apiserver, pkg/storage/value/encrypt.
  */
 function restOfKeyName(provider: string, rest: Uint8Array): string {
   const isEnd = (colon: number): boolean => {
     if (provider === 'aescbc') return (rest.length - colon - 1) % AES_BLOCK_BYTES === 0;
-    // In KMS v1, the name is followed by the high byte of a short length, which is not a printable character.
+    // In KMS v1, the name is followed by a 16-bit length. The high byte of that length is not a printable character.
     return provider === 'kms' || REST_OF_TIME.test(String.fromCodePoint(...rest.subarray(0, colon)));
   };
   let end: number | undefined;

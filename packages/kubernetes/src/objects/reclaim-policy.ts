@@ -12,8 +12,8 @@ import type { JsonObject } from './stored-object.ts';
  */
 export const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
 /**
- * The annotation for a volume that was already Released when it was switched to Retain, so that its disk may have been erased. The
- * annotation stays until an operator has checked the disk.
+ * The annotation for a volume that was already Released when etcd-ops switched its reclaim policy to Retain. The disk of that volume may
+ * have been erased. The annotation stays until an operator has checked the disk.
  */
 export const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
 const RETAIN = 'Retain';
@@ -130,15 +130,16 @@ function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedV
 }
 
 /**
- * True once Kubernetes has seen that the claim is gone. A provisioner deletes the disk of such a volume unless its policy is Retain.
- * Source: `shouldDelete` in sig-storage-lib-external-provisioner, controller/controller.go, and in the sidecar of external-snapshotter.
+ * Returns whether Kubernetes has noticed that a volume's claim was deleted. A provisioner then deletes the volume's disk, unless the
+ * reclaim policy is Retain. Source: `shouldDelete` in sig-storage-lib-external-provisioner, controller/controller.go, and in the sidecar of
+ * external-snapshotter.
  */
 export function isReleased(volume: JsonObject): boolean {
   if (namesIn(volume) === SNAPSHOT_NAMES) return factsOf(volume).isBeingDeleted;
   return ['Released', 'Failed'].includes(textIn(fieldAt(volume, 'status', 'phase')));
 }
 
-/** A VolumeSnapshotContent has no phase, so it always counts as bound. */
+/** Returns whether a volume is bound to a claim. A VolumeSnapshotContent has no phase, so it always counts as bound. */
 export function isBound(volume: JsonObject): boolean {
   return namesIn(volume) === SNAPSHOT_NAMES || fieldAt(volume, 'status', 'phase') === 'Bound';
 }

@@ -107,8 +107,8 @@ function pullSecretsIn(holder: JsonObject): NamedReference[] {
 }
 
 /**
- * Returns a claim's reference to its StorageClass. It is optional once the claim has a volume, because the class of a static volume often
- * does not exist.
+ * Returns the reference from a PersistentVolumeClaim to its StorageClass. The reference is optional once the claim has a volume, because
+ * statically provisioned volumes often name a class that does not exist.
  */
 function inClaim(claim: JsonObject): NamedReference {
   const { storageClassName: name, volumeName } = objectIn(claim['spec']);

@@ -7,7 +7,7 @@ export interface StoredResource {
   /** The resource name as `kubectl get` accepts it, such as `pods` or `services`. */
   plural: string;
   kind: string;
-  /** The API groups, where `''` is the core group. A kind that has moved has several, with the current group last. */
+  /** The API groups, where `''` is the core group. A kind that has moved between groups lists them all, with the current group last. */
   groups: readonly string[];
 }
 

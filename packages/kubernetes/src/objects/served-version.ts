@@ -2,8 +2,8 @@ import { listIn, objectIn, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /**
- * Maps each API version that API servers store but do not serve to the version that they serve instead. Except for CRDs, both versions have
- * the same fields.
+ * Some API versions are stored in etcd, but not served by API servers. This table maps each of them to the version that is served instead.
+ * Except for CRDs, both versions have the same fields.
  */
 const SERVED: Readonly<Record<string, string | undefined>> = {
   'apiextensions.k8s.io/v1beta1': 'apiextensions.k8s.io/v1',

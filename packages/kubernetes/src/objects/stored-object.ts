@@ -16,7 +16,7 @@ export type StoredObject =
        * The object, including apiVersion and kind. It has no `resourceVersion`, because that is the key's mod revision and is never stored.
        */
       object: JsonObject;
-      /** Paths of fields that this version does not know; in `object` they are named `?<number>`. */
+      /** The paths of fields that this version of etcd-ops does not know. In `object`, these fields are named `?<number>`. */
       unknownFields: readonly string[];
     }
   | { form: 'encrypted'; encryption: EncryptionAtRest }

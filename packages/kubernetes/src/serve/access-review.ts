@@ -6,7 +6,7 @@ import { StatusError } from './refusals.ts';
 
 const READ_VERBS = ['get', 'list', 'watch'];
 
-/** The subresources that are served by a container or a node instead of from etcd. */
+/** The subresources whose data comes from a running container or node, and not from etcd. */
 export const LIVE_SUBRESOURCES: ReadonlySet<string> = new Set(['log', 'exec', 'attach', 'portforward', 'proxy']);
 
 /**

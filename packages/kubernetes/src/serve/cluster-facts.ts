@@ -1,7 +1,7 @@
 import { Fields } from '../tables/fields.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
-/** Maximum number of nodes to read. It is enough to find one that has reported its version. */
+/** The maximum number of Nodes to read when looking for a Node that has reported its kubelet version. */
 const NODES_MAX = 10;
 
 /** Returns the response to `/version`. An API server does not store its own version in etcd, so a kubelet's version is used instead. */

@@ -7,7 +7,10 @@ import { customFields } from './field-selector.ts';
 import { defaultsOf } from './read-defaults.ts';
 import type { ServedResource } from './served-resource.ts';
 
-/** Returns the served versions of a CustomResourceDefinition. The result holds no reference to its schemas, which are large. */
+/**
+ * Returns the served versions of a CustomResourceDefinition. The result does not keep the definition's schemas in memory, because they are
+ * large.
+ */
 export function customResources(stored: JsonObject): ServedResource[] {
   const definition = toServedVersion(stored);
   const spec = new Fields(definition['spec']);

@@ -2,8 +2,9 @@ import type { ServedResource } from './served-resource.ts';
 
 const VERBS = ['get', 'list', 'watch'];
 /**
- * The groups that are listed first. The order matters: if several groups have a resource of the same name, kubectl uses the first, and it
- * prints `get all` in this order. Source: apiVersionPriorities of kube-apiserver.
+ * The API groups that discovery lists first. The order matters for two reasons. If several groups have a resource of the same name, kubectl
+ * uses the group that is listed first. `kubectl get all` also prints its results in this order. Source: apiVersionPriorities of
+ * kube-apiserver.
  */
 const FIRST_GROUPS = ['', 'apiregistration.k8s.io', 'extensions', 'apps', 'events.k8s.io', 'autoscaling', 'batch'];
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;

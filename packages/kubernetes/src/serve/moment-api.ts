@@ -60,14 +60,14 @@ export class MomentApi {
     const versionLength = root === 'api' ? 1 : 2;
     const apiVersion = rest.slice(0, versionLength).join('/');
     const target = targetOf(isApi ? rest.slice(versionLength) : []);
-    // Check the subresource before the HTTP method. Clients use POST for `exec` and similar subresources, and rejecting that as a write to
-    // a read-only API would give the wrong reason.
+    // Check the subresource before the HTTP method. Clients use POST for `exec` and similar subresources. Checking the method first would
+    // reject these requests as writes, which would be a misleading reason.
     if (LIVE_SUBRESOURCES.has(target.subresource ?? '')) throw neverStored(`${target.plural}/${target.subresource}`);
     if (request.method !== 'GET') return await this.#review(request);
     if (root === 'version') return json(await readVersion(this.#moment.objects));
     if (/^(?:healthz|livez|readyz)$/.test(root)) return { body: 'ok', contentType: 'text/plain' };
-    // Reject a request for the OpenAPI schema with plain text and status 403, because client-go shows the reason to the user only in that
-    // form.
+    // Reject a request for the OpenAPI schema with a plain-text body and status 403. With any other response, client-go would not show the
+    // reason to the user.
     if (root === 'openapi') {
       return { status: 403, body: noSchema(this.#moment.name)[this.#language], contentType: 'text/plain' };
     }

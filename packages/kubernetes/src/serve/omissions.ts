@@ -1,6 +1,9 @@
 import type { LocalizedText } from '@etcd-ops/core';
 
-/** Collects the objects that an API response omits or cannot convert, so that the client gets one warning for each cause. */
+/**
+ * Collects the objects that are left out of an API response, or cannot be converted to the requested version. The client gets one warning
+ * for each cause.
+ */
 export class Omissions {
   #leftOut: { count: number; path: string; problem: LocalizedText } | undefined;
   #unconverted: LocalizedText | undefined;

@@ -10,8 +10,8 @@ export interface Defaults {
 }
 
 /**
- * Sets a missing phase to Pending. A new claim is stored without a phase. Source: SetDefaults_PersistentVolumeClaim in
- * kubernetes/pkg/apis/core/v1/defaults.go.
+ * Sets a missing `status.phase` to Pending, because a new PersistentVolumeClaim is stored without a phase. Source:
+ * SetDefaults_PersistentVolumeClaim in kubernetes/pkg/apis/core/v1/defaults.go.
  */
 export function fillPhase(object: JsonObject): void {
   const status = objectIn(object['status']);

@@ -11,8 +11,8 @@ const CODES = {
 };
 
 /**
- * An error that is sent to the client as a Kubernetes `Status`. Clients act on its reason. Messages that copy those of Kubernetes exist
- * only in English.
+ * An error that is sent to the client as a Kubernetes `Status`. Clients decide what to do from its `reason` field. Messages that imitate
+ * Kubernetes' own messages are not translated.
  */
 export class StatusError extends Error {
   readonly reason: keyof typeof CODES;

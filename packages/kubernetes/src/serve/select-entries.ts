@@ -34,7 +34,7 @@ export async function* selectEntries(
   const matchesLabels = labelSelector === '' ? () => true : parseLabelSelector(labelSelector);
   if (matchesLabels === undefined) throw new StatusError('BadRequest', `unable to parse requirement: ${labelSelector}`);
 
-  // A name or a namespace in the selector narrows the keys that are read.
+  // If the selector requires a specific name or namespace, fewer etcd keys have to be read.
   const required = (field: string): string | undefined =>
     requirements.find((one) => one.field === field && one.isEqual)?.value;
   const scope = resource.isNamespaced ? (namespace ?? required('metadata.namespace')) : undefined;

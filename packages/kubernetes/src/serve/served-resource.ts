@@ -4,7 +4,7 @@ import type { ObjectTable } from '../tables/object-table.ts';
 import type { SelectableFields } from './field-selector.ts';
 import type { Defaults } from './read-defaults.ts';
 
-/** One version of a kind, as the read-only API over a backup serves it. */
+/** One API version of a Kubernetes kind, as served by the read-only API server for backups. */
 export interface ServedResource {
   /** `''` is the core group. */
   group: string;

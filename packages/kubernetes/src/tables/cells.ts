@@ -16,7 +16,10 @@ export interface ColumnSpec {
   priority?: number;
 }
 
-/** The columns of a kind, by their headings and in order. A `Name` column is added at the start, unless the list has its own. */
+/**
+ * The table columns of a kind, in display order and indexed by heading. A `Name` column is added at the start, unless one is already
+ * defined.
+ */
 export type Columns = Readonly<Record<string, CellOf | ColumnSpec>>;
 
 export const NONE = '<none>';

@@ -28,7 +28,7 @@ export function humanDuration(ms: number): string {
 
 /**
  * Formats the age of a timestamp as kubectl does.
- * @param nowMs The time to measure from, or undefined if the time of the served state is unknown.
+ * @param nowMs The time of the backed-up state being shown, at which the age is measured. It is undefined if that time is unknown.
  */
 export function timeSince(timestamp: string, nowMs: number | undefined): string {
   return humanDuration((nowMs ?? Number.NaN) - Date.parse(timestamp));

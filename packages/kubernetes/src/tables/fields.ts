@@ -46,7 +46,7 @@ export class Fields {
     return listIn(this.value(path)).map((item) => new Fields(item));
   }
 
-  /** Returns the items of a list as text, or one field of each. */
+  /** Returns the items of a list as text. If `field` is given, it returns that field of each item instead. */
   texts(path: string, field = ''): string[] {
     return this.list(path).map((item) => item.text(field));
   }
@@ -69,7 +69,7 @@ export class Fields {
     return this.list('status.conditions').find((one) => one.text('type') === type) ?? new Fields(undefined);
   }
 
-  /** Whether the condition of this type is true. */
+  /** Returns whether the object has a status condition of this type whose status is `True`. */
   meets(type: string): boolean {
     return this.condition(type).text('status') === 'True';
   }

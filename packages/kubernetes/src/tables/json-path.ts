@@ -10,8 +10,9 @@ const COMPARISON = /^([^!<>=]+)(==|!=|<=?|>=?)(.+)$/;
 const QUOTED = /^(["'])(.*)\1$/s;
 
 /**
- * Compiles the JSONPath of a printer column. No library is used, because Kubernetes has its own dialect (k8s.io/client-go/util/jsonpath)
- * with escaped dots in names, and the usual libraries evaluate filters as scripts. An unsupported path selects nothing.
+ * Compiles the JSONPath of a printer column. An unsupported path selects nothing. No JSONPath library is used, for two reasons. Kubernetes
+ * has its own dialect (k8s.io/client-go/util/jsonpath), which allows escaped dots in names. The usual libraries also evaluate filters as
+ * scripts.
  */
 export function compileJsonPath(path: string): JsonPath {
   const steps: JsonPath[] = [];

@@ -75,7 +75,7 @@ function summarize(pod: Fields): PodState {
   };
 }
 
-/** Returns why a container waits or has ended, or ''. */
+/** Returns the reason why a container is waiting or has terminated, or '' if there is none. */
 function reasonOf(container: Fields): string {
   const ended = container.at('state.terminated');
   const reason = container.text('state.waiting.reason') || ended.text('reason');

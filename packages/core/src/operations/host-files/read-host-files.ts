@@ -96,7 +96,7 @@ class Reader {
 
   /**
    * Returns whether a file's timestamp is so recent that another change could get the same timestamp. A timestamp in the future does not
-   * count as recent: it dates from before the clock was set back, so any new change would get a different one.
+   * count as recent. It was written before the clock was set back, so a new change would get a different timestamp.
    */
   #isRecent(stampMs: bigint): boolean {
     const aheadMs = Number(stampMs) - Date.now();

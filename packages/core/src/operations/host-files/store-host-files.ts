@@ -82,7 +82,8 @@ export async function findHostFiles(
   const timelines = inventory.timelines.filter(
     ({ timeline }) => timeline <= (target.timeline ?? plan?.timeline ?? Infinity),
   );
-  // Host files are kept longer than deltas. If the deltas are gone, the only known time is that of the full snapshot before the revision.
+  // Host files are kept longer than deltas. If the deltas are gone, the time of the revision is unknown, so use the time of the full
+  // snapshot before that revision.
   return chooseHostFiles({ ...inventory, timelines }, host, target, plan?.latestObservedMs ?? newest.createdAtMs);
 }
 

@@ -38,8 +38,8 @@ export interface WrittenHostFiles {
 }
 
 /**
- * Writes files into a directory. All files are checked first, so a refused call writes nothing, and a repeated call continues where the
- * last one stopped. Nothing is written outside the directory, not even through symbolic links in it.
+ * Writes files into a directory. All files are checked first, so nothing is written if any file is refused. If a call is interrupted,
+ * repeating it writes the remaining files. Nothing is written outside the directory, not even through symbolic links in it.
  * @throws EtcdOpsError TARGET_OCCUPIED naming files that exist with different content; TARGET_REFUSED; DISK_FAILED.
  */
 export async function writeHostFiles(
@@ -68,8 +68,8 @@ export async function writeHostFiles(
       for (const file of missing.filter(({ type }) => type === 'file')) await tree.writeFile(file, overwrite);
       for (const file of missing.filter(({ type }) => type === 'symlink')) await tree.writeLink(file, overwrite);
     } finally {
-      // Set the modes and times of directories last, because a directory may be read-only, and writing into it changes its time. Do this
-      // after a failure too, because a repeated call leaves existing directories as they are.
+      // Set the modes and times of directories last, because a directory may be read-only, and writing into it changes its time. Set them
+      // after a failure too, because a retry does not change directories that already exist.
       for (const { folder, path } of made.toReversed()) await tree.finish(path, folder);
     }
     return { written: missing.length, unchanged: files.length - folders.length - missing.length };

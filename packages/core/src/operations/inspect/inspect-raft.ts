@@ -55,11 +55,11 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
 }
 
 /**
- * Throws if the last record of a log only appears to be incomplete because its length field is corrupt.
+ * Throws if the last WAL record has a corrupt length field, which makes the record look incomplete.
  *
- * A crash cannot corrupt that field: it lies within one disk sector, so it is written either completely or not at all. etcd preallocates
- * WAL files with zeros. If the file still ends in zeros, the record fitted into it, so a length that points past the end of the file must
- * be corrupt.
+ * A crash cannot corrupt the length field. The field lies within one disk sector, so it is written either completely or not at all. etcd
+ * preallocates WAL files with zeros, so a file that still ends in zeros had enough space for the record. In such a file, a length that
+ * points past the end must be corrupt.
  */
 function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['torn']>): void {
   using source = fileSource(path);

@@ -39,7 +39,7 @@ export async function plainDatabase(path: string, options: PlainDatabaseOptions)
     const plain = scratch.file('db');
     scratch.require(options.plainBytes ?? 0);
     await unpack(path, plain, options);
-    // The copy keeps the modification time, because that is used as the time of the snapshot.
+    // The copy keeps the original file's modification time, which is used as the time of the snapshot.
     const { atime, mtime } = await stat(path);
     await utimes(plain, atime, mtime);
     return { path: plain, [Symbol.asyncDispose]: dispose };

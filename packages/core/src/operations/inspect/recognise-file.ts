@@ -26,8 +26,8 @@ export interface RecognisedFile {
 }
 
 /**
- * The bytes that identify a WAL file. It begins with a CRC record, whose 8-byte length is followed by these bytes: field 1 (the type) with
- * the value 4, and the tag of field 2 (the CRC).
+ * The bytes that identify a WAL file. A WAL file begins with the 8-byte length of a CRC record, and these bytes follow that length. They
+ * encode protobuf field 1 (the record type) with the value 4, and the tag of field 2 (the CRC).
  */
 const WAL_START = Buffer.from('080410', 'hex');
 const NAMES: readonly (readonly [RegExp, FileKind])[] = [

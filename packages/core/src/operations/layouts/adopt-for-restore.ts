@@ -30,7 +30,10 @@ export interface Adopted {
   inventory: Inventory;
   /** The requested scope, expressed as a restore target in `inventory`. */
   target: RestoreTarget;
-  /** Returns the original key of a converted object. Reports show that key, because users do not know the converted one. */
+  /**
+   * Returns the name that a converted backup had in the other tool's repository. Reports show this original name, because users do not know
+   * the converted name.
+   */
   foreignKeyOf(nativeKey: string): string;
   /** The source objects that were skipped because they are damaged. */
   damaged: { key: string; problem: string }[];
@@ -66,8 +69,8 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
 }
 
 /**
- * Resolves `latest` to a fixed revision, using only the object names. If an object then turns out to be damaged, the restore cannot
- * silently fall back to an older state.
+ * Resolves `latest` to a fixed revision, using only the object names. Fixing the revision keeps the restore from silently falling back to
+ * an older state if an object turns out to be damaged.
  */
 function resolveLatest(inventory: Inventory, scope: AdoptScope): AdoptScope {
   if (scope.kind !== 'latest') return scope;
@@ -114,8 +117,8 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
 }
 
 /**
- * Selects the objects for a revision. If no delta contains the revision, the next full snapshot is chosen. Its name does not show how much
- * history it has, so it may still contain the revision.
+ * Selects the backups that are needed to restore a revision. If no delta contains the revision, the first full snapshot after it is chosen.
+ * That snapshot's history may include the revision, although its name does not show this.
  */
 function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
@@ -132,8 +135,9 @@ function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { 
 }
 
 /**
- * Selects the objects for a point in time. The time falls within one delta, whose name does not show which of its revisions are earlier
- * than that time. So this selects that delta, and the objects that restore the state just before the delta.
+ * Selects the backups that are needed to restore a point in time. The time falls within one delta, but the delta's name does not show which
+ * of its revisions came before that time. So this function selects the whole delta, plus the backups that restore the state just before the
+ * delta.
  */
 function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'time' }>): Set<string> {
   const keys = new Set<string>();

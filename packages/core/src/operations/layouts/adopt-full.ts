@@ -61,8 +61,8 @@ export function importIdOf(key: string): string {
 }
 
 /**
- * Infers the etcd release line, such as `3.5`, that wrote a database. etcd stores a storage version since 3.6, and the raft term since 3.5.
- * The cluster version is only a lower bound, because it is that of the oldest member.
+ * Infers the etcd release line, such as `3.5`, that wrote a database. etcd has stored a storage version since 3.6, and the raft term since
+ * 3.5. The stored cluster version is only a lower bound, because it is the lowest version that any member runs.
  */
 export function targetOfStore(info: Pick<StoreInfo, 'storageVersion' | 'clusterVersion' | 'term'>): EtcdTarget {
   const written = info.storageVersion ?? info.clusterVersion;

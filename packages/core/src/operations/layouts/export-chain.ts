@@ -249,8 +249,8 @@ class DeltaWriter {
   }
 
   /**
-   * Returns the last revision that was exported before the source delta `entry` began. The caller skips the rows up to that revision. The
-   * value stays the same for all blocks of `entry`, because one revision may span several blocks.
+   * Returns the last revision that had been exported when the source delta `entry` was started. The caller skips the rows up to that
+   * revision. The value does not change while the blocks of `entry` are exported, because one revision may span several blocks.
    */
   clip(entry: DeltaEntry): number {
     if (entry !== this.#entry) this.#clip = this.last;

@@ -18,9 +18,9 @@ export interface ForeignRepository {
   /** The snapshots, oldest first. */
   objects: ForeignObject[];
   /**
-   * An inventory that is built from the object names alone, for planning restores. The revision of a full snapshot is taken from its name.
-   * Its compact revision is unknown, so it is set to that same revision, which makes plans assume that the file has no history. The hashes,
-   * IDs and versions in the manifests are empty.
+   * A list of the backups for planning restores, built from the object names alone. A name gives the revision of a full snapshot, but not
+   * its compact revision. The two are assumed to be equal, so restore plans expect no history in the snapshot. The hashes, IDs and versions
+   * in the manifests are empty.
    */
   inventory: Inventory;
 }
@@ -73,9 +73,9 @@ function layoutOf(found: readonly ForeignKey[]): ForeignLayout | undefined {
 }
 
 /**
- * Assigns timelines, which the other tools do not record. A full snapshot with a lower revision than the backups before it comes from a
- * cluster that was reset to an older state, so it starts a new timeline. Otherwise, the deltas of one history would be applied to a
- * snapshot of another.
+ * Assigns each backup to a timeline (one continuous history of the cluster), which the other tools do not record. A full snapshot starts a
+ * new timeline if its revision is lower than that of the preceding backups, because the cluster was then reset to an older state. Without
+ * timelines, the deltas of one history would be applied to a snapshot of another history.
  */
 function withTimelines(found: readonly (ForeignKey & ObjectInfo)[]): ForeignObject[] {
   const ordered = found.toSorted(

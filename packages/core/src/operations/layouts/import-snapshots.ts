@@ -76,10 +76,11 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
 }
 
 /**
- * Maps each timeline of the source to a timeline of the target. The source's numbers are not stable, because its oldest snapshots may have
- * been deleted since the last import. So a timeline is recognised by a full snapshot that was imported before. An unrecognised source
- * timeline continues the target's newest timeline if it begins at or above the target's last revision, because the cluster was then not
- * reset. Otherwise, it becomes a new timeline.
+ * Maps each timeline (continuous history) of the source to a timeline of the target. The source's timeline numbers can change between
+ * imports, because its oldest snapshots may be deleted. So a timeline is recognised by a full snapshot that was imported before.
+ *
+ * An unrecognised timeline may begin at or above the target's last revision, which means that the cluster was not reset. In that case, it
+ * continues the target's newest timeline. Otherwise, it becomes a new timeline.
  */
 function numberTimelines(
   items: readonly ImportItem[],

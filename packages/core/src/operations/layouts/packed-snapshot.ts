@@ -55,7 +55,8 @@ function hasTarChecksum(head: Buffer): boolean {
 
 /**
  * Yields the bytes of the snapshot in a file, which may be compressed or an archive. An archive may contain other files, as an RKE1 backup
- * does, but only one database. A second database may be found only at the end, so the caller must not use the output before the last chunk.
+ * does, but must contain only one database. The error for a second database may come only after the last chunk, so the caller must not use
+ * the output until the iteration has ended.
  * @param content The bytes of the file after decryption or decompression, if that is needed.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
@@ -68,8 +69,8 @@ export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGener
 }
 
 /**
- * Passes on the bytes of a database, and fails if they do not begin like one or far exceed the size in its meta pages. This keeps a
- * decompression bomb from filling the disk.
+ * Passes on the bytes of a database. It fails if the first bytes are not those of a bbolt file, or if the data far exceeds the size in the
+ * bbolt meta pages. This keeps a decompression bomb from filling the disk.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* boundedDatabase(path: string, source: Bytes): AsyncGenerator<Buffer> {

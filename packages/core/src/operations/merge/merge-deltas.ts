@@ -231,8 +231,8 @@ async function writeMerged(
 }
 
 /**
- * Reads the lease records that were captured while no key changed, sorted by revision. A merged delta among the inputs may already contain
- * them.
+ * Reads the lease records that were captured while no key changed, sorted by revision. If an input delta is itself the result of a merge,
+ * it may already contain these records.
  */
 async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
   const isFolded = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
@@ -244,7 +244,8 @@ async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOption
 }
 
 /**
- * Creates the encoder with the epoch of the first input, so that merging merged deltas gives the same bytes as merging the original ones.
+ * Creates the encoder for the merged delta. The encoder takes its epoch (the ID of the capturing process) from the first input. Merging in
+ * several steps therefore gives the same bytes as merging the original deltas in one step.
  */
 function newEncoder({ facts }: DeltaReader, options: MergeOptions, parts: Buffer[]): DeltaEncoder {
   const { clusterId, timeline, epoch } = facts;

@@ -15,7 +15,10 @@ export interface MergePolicy {
    * The time to wait after a window has ended before it is merged. An uploader that was offline may still upload deltas for that window.
    */
   settleMs: number;
-  /** A window with more stored bytes than this is not merged, so the deltas that were merged for the shorter windows inside it remain. */
+  /**
+   * The maximum stored size of the deltas in one time window. A window above this size is not merged, and keeps the deltas that were merged
+   * for shorter windows.
+   */
   bytesMax: number;
 }
 
@@ -43,7 +46,7 @@ export interface MergeJob {
 export interface MergeDoubts {
   /** The keys of deltas to ignore. An ignored delta leaves a gap, and the deltas before and after that gap are merged separately. */
   keys: ReadonlySet<string>;
-  /** Windows to skip, by `windowName`; the smaller windows inside them are still merged. */
+  /** The time windows to skip, identified by `windowName`. The shorter windows inside a skipped window are still merged. */
   windows: ReadonlySet<string>;
 }
 
@@ -111,7 +114,10 @@ function planRun(
   return jobs.toSorted((left, right) => left.first - right.first);
 }
 
-/** Finds the deltas around successive ranges of revisions, in ascending order, without scanning all deltas each time. */
+/**
+ * Finds the deltas near a range of revisions. The ranges must be requested in ascending order, so that the deltas need not all be scanned
+ * for each range.
+ */
 class NearbyDeltas {
   readonly #byFirst: readonly DeltaEntry[];
   #next = 0;

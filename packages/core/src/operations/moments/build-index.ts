@@ -25,7 +25,7 @@ import { sortKeysYielding } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 export interface BuildIndexOptions {
-  /** A scan of the rows that may already be running. The caller disposes of it. */
+  /** A scan of the database's rows, which the caller may have started already. The caller disposes of the scan. */
   scan?: ScanBeside | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;

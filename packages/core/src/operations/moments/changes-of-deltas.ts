@@ -30,8 +30,9 @@ const PRESENT = 2;
 const CREATE_REVISION_TAG = 0x10;
 
 /**
- * Lists the keys that changed between two revisions of one timeline, in key order. Only the deltas in between are read, and no full
- * snapshot. A key existed at the earlier revision if its first row is a deletion, or a put with an earlier create revision.
+ * Lists the keys that changed between two revisions of one timeline, in key order. Only the deltas between the two revisions are read, and
+ * no full snapshot is needed. A key's first change in those deltas shows whether the key existed at the earlier revision. It existed if
+ * that change is a deletion, or a put with an earlier create revision.
  *
  * Returns undefined if the deltas do not connect the two revisions. The result can be iterated only once.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.

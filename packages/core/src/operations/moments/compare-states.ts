@@ -21,7 +21,10 @@ export interface Comparison {
   after: ComparedSide;
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
   moments?: { before: Moment; after: Moment };
-  /** The open states in which the changes of earlier timelines were found, by timeline. */
+  /**
+   * The pairs of states that were compared to find changes from before a restore of the cluster. They are indexed by the number of the
+   * earlier timeline.
+   */
   earlierMoments?: ReadonlyMap<number, Comparison['moments']>;
 }
 
@@ -54,7 +57,7 @@ export async function compareStates(options: CompareStatesOptions): Promise<Comp
   const { before, after, selection, open } = options;
   const found = await compareByDeltas(options);
   if (found !== undefined && !options.values) return found;
-  // Open the later state first, because its history usually contains the earlier one as well.
+  // Open the later state first, because its revision history usually contains the earlier state as well.
   const later = await open(after);
   const earlier = await open(before);
   if (found !== undefined) return { ...found, moments: { before: earlier, after: later } };

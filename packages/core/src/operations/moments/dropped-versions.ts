@@ -5,7 +5,10 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
 import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 
-/** Memory limit for the versions kept from one pass over the backups. Older versions take another pass when they are needed. */
+/**
+ * The memory limit for the key versions that one pass over the backups collects. If older versions are needed later, the backups are read
+ * again.
+ */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
 /**

@@ -12,17 +12,17 @@ export interface GrownSpan {
   newest: Revision;
 }
 
-/** A view of the key space that overlays a cached restore with the rows captured since, so that a few new deltas need no new restore. */
+/**
+ * A view of the key space that combines a cached restore with the changes captured after it. With this view, a few new deltas do not
+ * require a new restore.
+ */
 export class GrownMoment implements StoredMoment {
   readonly facts: MomentFacts;
   readonly #base: StoredMoment;
   readonly #later: LaterRows;
   readonly #span: GrownSpan;
 
-  /**
-   * `base` is a view of the cached restore. It must be at the revision in `facts`, or at its own newest revision if that is lower.
-   * @param base The cached restore, at the revision of `facts`, or at its newest revision if that is lower.
-   */
+  /** `base` is a view of the cached restore. It must be at the revision in `facts`, or at its own newest revision if that is lower. */
   constructor(base: StoredMoment, later: LaterRows, { span, facts }: { span: GrownSpan; facts: MomentFacts }) {
     this.#base = base;
     this.#later = later;

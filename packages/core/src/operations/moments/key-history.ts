@@ -43,7 +43,10 @@ export interface HistoryEntry {
   reachedMs?: number | undefined;
   /** False if the revision may have been written long before `reachedMs`. */
   isTimeClose: boolean;
-  /** Set for a revision of an earlier timeline, from before the cluster was restored. */
+  /**
+   * The number of the timeline (history of the cluster) that contains this revision. It is set only for revisions from before the cluster
+   * was restored.
+   */
   timeline?: number | undefined;
 }
 
@@ -144,8 +147,8 @@ interface TimeOfRevision {
 }
 
 /**
- * Returns the recorded time of a revision, or else that of the next revision that has one. This is the earliest time at which the revision
- * is certain to have existed.
+ * Returns the recorded time of a revision. If none was recorded, it returns the next recorded time of a later revision. The result is the
+ * earliest time at which the revision is certain to have existed.
  */
 function timeIn(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
   const reachedMs = times[firstIndex(times.length, (index) => times[index]!.revision >= wanted)]?.observedMs;

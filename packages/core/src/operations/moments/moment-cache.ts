@@ -93,8 +93,8 @@ export class MomentCache {
    */
   async keep(folder: string, facts: CachedFacts): Promise<void> {
     const { bytesMax } = this.#options;
-    // Test for a disabled cache separately. The size comparison alone could pass, because some file systems report no allocated blocks
-    // until the data has been written to disk.
+    // Check explicitly whether the cache is disabled (`bytesMax` is 0). The directory's size could also be 0, because some file systems
+    // report no allocated blocks until the data has been written to disk.
     if (bytesMax === 0 || allocatedBytes(folder) > bytesMax) return;
     await writeFile(join(folder, FACTS), JSON.stringify(facts), { mode: 0o600 });
     const name = createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 32);
@@ -108,8 +108,8 @@ export class MomentCache {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot move ${folder} to ${path}`, facts: { path }, cause });
     }
     await this.tidy(path);
-    // Keep twice the reserved disk space free for etcd and the daemon. The extra margin is needed because the cache stays on disk after
-    // this command exits, when no process can shrink it on demand.
+    // Leave free disk space for etcd and the daemon: twice the amount that is normally reserved. The extra margin is needed because the
+    // cache stays on disk after this command exits, when no process can shrink it on demand.
     await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 
@@ -131,7 +131,7 @@ export class MomentCache {
       const now = new Date();
       utimesSync(join(found.path, FACTS), now, now);
     } catch {
-      // Another process has just deleted the entry. The caller either still opens it or rebuilds it.
+      // Another process has just deleted the cache entry. If the caller cannot open the entry any more, it rebuilds the entry.
     }
     return found;
   }

@@ -73,8 +73,8 @@ export interface Moment extends AsyncDisposable {
   /** TTL that a lease was granted with; undefined when the source does not know it. */
   leaseTtlSeconds(lease: bigint): number | undefined;
   /**
-   * Returns a view of the same source at another revision, from `compactRevision` up to the newest one that was opened. Closing any of
-   * these views closes all of them.
+   * Returns a view of the same data at another revision. The revision must lie between `compactRevision` and the newest revision in the
+   * opened data. Closing any of these views closes all of them.
    */
   at(revision: Revision): Moment;
 }

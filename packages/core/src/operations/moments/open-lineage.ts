@@ -28,9 +28,9 @@ const TRACED_MAX = 256;
 const traced = new Map<string, Origin | undefined>();
 
 /**
- * Returns the history of a timeline, including the earlier timelines from which the cluster was restored. Manifests normally record the
- * origin of each restore. If a manifest was written before version 0.4 or without the decryption key, the origin is found by reading the
- * first full snapshot after that restore.
+ * Returns the history of a timeline, including the earlier timelines from which the cluster was restored. The manifest of a full snapshot
+ * normally records the origin of a restore (the state that was restored). Manifests that were written before etcd-ops 0.4, or without the
+ * decryption key, do not record it. The origin is then found by reading the first full snapshot after that restore.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(

@@ -91,8 +91,8 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   // The plan has resolved any time to a revision, which is used from here on.
   const settled: RestoreTarget = restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
   const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
-    // Do not use deltas that failed a verification, unless the plan uses them too. The plan does so only if no other backup has the
-    // revision, and then includes a warning.
+    // Do not use deltas that failed a verification, unless the restore plan uses them too. A plan uses such a delta only if no other backup
+    // has the revision, and it then includes a warning.
     const deltas =
       chooseDeltas(plan.deltas, from, revision) ?? chooseDeltas(deltasNotInDoubt(inventory, timeline), from, revision);
     const onBytes = (done: number, total: number): void => options.onProgress?.('rows', done, total);
@@ -208,8 +208,8 @@ async function restoreMoment(
   { signal, onProgress }: MomentSettings,
   isLayered: boolean,
 ): Promise<StoredMoment> {
-  // A state that is not cached is deleted from the disk before its first key is read. That works because an open file stays readable after
-  // it is deleted.
+  // If the restored database will not be cached, its files are deleted before the first key is read. Reading still works, because an open
+  // file stays readable after it is deleted.
   await using scratch = await cache.scratch();
   const dataDir = join(scratch.path, 'restored');
   const { plan, origin } = planned;
@@ -232,8 +232,8 @@ async function restoreMoment(
   await rename(join(dataDir, 'member', 'snap', 'db'), join(folder, DATABASE_NAME));
   await rm(dataDir, { recursive: true });
   const { lower } = report;
-  // The restore has finished, so the full snapshot is not protected from garbage collection any more. Record the identity of its file
-  // before reading it, so that a later change is detected.
+  // After the restore has finished, garbage collection may delete the full snapshot. Record the identity of the snapshot's file before
+  // reading it, so that a later change to the file is detected.
   const { key, manifest } = report.plan.full;
   const cachedLower = lower && { ...describeLower(lower), plainCrc32: manifest.plainCrc32 ?? null };
   const files = await makeIndexed(folder, { lower }, { scan, signal, onProgress });

@@ -5,8 +5,9 @@ import { Page } from '../../formats/bolt/page.ts';
 const OVERFLOW_OFFSET = 12;
 
 /**
- * Looks up rows in bbolt leaves whose page number is known. It reads one leaf at a time and bypasses the block cache. Rows in key order are
- * scattered over the file, so reading a cache block for each would read sixteen pages instead of one.
+ * Looks up rows in bbolt leaves whose page number is known. It reads one leaf at a time and bypasses the block cache. Callers request rows
+ * in key order, and those rows are scattered over the file. The cache would therefore read a block of sixteen pages for each row, instead
+ * of one page.
  */
 export class RowPage {
   readonly #pages: BlockCache;

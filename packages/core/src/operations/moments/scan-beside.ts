@@ -61,8 +61,9 @@ export class ScanBeside implements AsyncDisposable {
           worker.postMessage(rows.words, [rows.words.buffer]);
         }
       } catch {
-        // Ignore the thread's error, because an error loses its class when it is passed between threads. The scan below continues on this
-        // thread and throws the same error again. It succeeds if the other thread failed only because the file had been unlinked.
+        // Ignore the worker thread's error, because an error loses its class when it is passed between threads. The code below continues
+        // the scan on this thread, and normally throws the same error again. If the worker failed only because the file had been unlinked,
+        // this second scan succeeds.
       } finally {
         void worker.terminate();
       }

@@ -2,7 +2,10 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import type { Yielder } from '../../base/yielding.ts';
 import type { UserKeys } from './user-keys.ts';
 
-/** Keys are sorted by this many bytes at a time. The bytes form one half of a 64-bit number, and the key's number forms the other half. */
+/**
+ * Keys are sorted by this many bytes at a time. Each sort value is a 64-bit number: one half holds these key bytes, and the other half
+ * holds the index of the key.
+ */
 const WORD_BYTES = 4;
 /** Up to this number of keys, insertion sort is faster. */
 const INSERTION_SORT_MAX = 12;

@@ -14,18 +14,21 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
-/** The maximum number of timelines to search. A cluster that was restored from an even older timeline is treated as a different cluster. */
+/**
+ * The maximum number of timelines (histories of the cluster) to search for the backup that was restored. A cluster that was restored from a
+ * timeline beyond this limit is treated as a different cluster.
+ */
 const SOURCES_MAX = 3;
 /**
- * How many revisions each successive attempt searches for a row that the snapshot and the backups have in common. The search goes down from
- * the newest possible revision, and usually the first row matches.
+ * The number of revisions to search in each successive attempt to find a row that both the snapshot and the backups contain. The search
+ * goes backwards from the newest possible revision. Usually the first row that it checks matches.
  */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
 const DIGESTS_MAX = 8;
 /**
- * A cluster may be restored from a surviving member that has more revisions than the backups. This is the largest lead that is considered
- * plausible.
+ * A cluster may be restored from a surviving member that is ahead of the backups. This is the largest plausible number of revisions by
+ * which that member can be ahead.
  */
 const UNSTORED_REVISIONS_MAX = 10_000;
 /** The revision of an etcd that was never written to. */
@@ -80,10 +83,12 @@ export async function traceOrigin(
 }
 
 /**
- * Finds the origin of a cluster that was restored from a surviving member, if that member had overwritten every key since the last backup.
- * No row can be compared then, because the revision bump has compacted all older rows. But each key still has its create revision, and each
- * create revision within the range of the backups must match them. For a bump within a timeline, an origin is always returned, because the
- * origin determines whether the skipped revisions are a gap.
+ * Finds the origin (the restored timeline and revision) of a cluster that was restored from a surviving member. It handles the case in
+ * which that member had overwritten every key since the last backup. The revision bump has compacted all older rows, so no row can be
+ * compared. Instead, the create revision of each key is checked against the backups, if the backups cover that revision.
+ *
+ * If the bump did not start a new timeline, an origin is always returned. The origin is needed to decide whether the skipped revisions are
+ * a gap.
  */
 async function traceOverwrittenKeys(
   store: ObjectStore,
@@ -106,8 +111,8 @@ async function traceOverwrittenKeys(
   for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
     if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
   }
-  // If the member also deleted and recreated every key, nothing is left to compare. If that is plausible, assume a surviving member, whose
-  // extra revisions count as a gap.
+  // Nothing is left to compare if the surviving member had also deleted and recreated every key. If that is plausible, assume that the
+  // cluster was restored from such a member. The member's revisions that were never backed up then count as a gap.
   if (unmatched.size === 0) return isOwn && isNear && end > EMPTY_REVISION ? survivor : foreign;
   for await (const entry of keyHistory(store, chainTo(source, end), all)) {
     unmatched.delete(creationOf(entry));
@@ -125,16 +130,16 @@ function foreignBump(timeline: number, startsAt: Revision): Origin {
 }
 
 /**
- * Returns the origin for a revision bump within a timeline whose backups cannot be read. Revisions of the snapshot that are newer than the
- * backups then count as a gap.
+ * Returns the origin of a restore that bumped the revision and stayed in the same timeline, when the backups of that timeline cannot be
+ * read. Revisions in the snapshot that are newer than the backups then count as a gap.
  */
 export function untracedBump({ file, timeline }: RestoredFile, startsAt: Revision): Origin {
   return { timeline, revision: lastRowUpTo(file, startsAt), startsAt, isLowerBound: true };
 }
 
 /**
- * Returns the origin for a restore that stayed in the current timeline. The restored timeline and revision are stored in the field
- * `source`. If the origin itself named an earlier timeline, readers would conclude that the current timeline began there.
+ * Returns the origin of a restore that did not start a new timeline. The timeline and revision that were restored go into the nested field
+ * `source`. If the top-level fields named an earlier timeline, readers would conclude that the current timeline branched from it.
  */
 function asRaise(
   { timeline, revision, startsAt, isLowerBound }: Origin,
@@ -169,8 +174,8 @@ export async function originByDigests(
     if (source.timeline.timeline === restored.timeline) own = match;
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
-    // Without clear evidence of another source, assume that the snapshot continues its own timeline. Revisions that were never captured are
-    // then still reported as a gap.
+    // Unless there is clear evidence of another source, assume that the cluster was restored from the snapshot's own timeline. With this
+    // assumption, revisions that were never captured are still reported as a gap.
     else if (
       match.shared === lastRow ||
       (match.shared ?? 0) > own.end ||
@@ -180,8 +185,8 @@ export async function originByDigests(
     }
   }
   if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
-  // Assume the snapshot's own timeline as the origin. The watcher service made the same assumption when it saw a bumped revision with an
-  // unchanged cluster ID.
+  // Assume that the cluster was restored from the snapshot's own timeline. The watcher service made the same assumption when it saw a
+  // bumped revision with an unchanged cluster ID.
   return own?.origin;
 }
 
@@ -193,7 +198,7 @@ interface DigestMatch {
   origin: Origin;
   /** The newest revision of the source. */
   end: Revision;
-  /** The newest revision with equal digests. */
+  /** The newest revision whose digest is the same in the snapshot and in this source. */
   shared: Revision | undefined;
   /** The last revision that the source timeline inherited from earlier timelines through a restore. */
   inheritedTo: Revision;
@@ -231,8 +236,8 @@ async function compareDigests(
     const stored = await read();
     if (stored === null) continue;
     if (digestFits(stored, own.hex())) shared = revision;
-    // A different digest counts as a contradiction only if the snapshot has all rows of the revision. A compaction may have removed the
-    // last rows of a transaction, which also changes the digest.
+    // Different digests show a different history only if the snapshot has all rows of the revision. A compaction may have removed the last
+    // rows of a transaction, which also changes the digest.
     else isContradicted ||= own.rowCount >= rowCount;
     if (shared !== undefined || ++tries === DIGESTS_MAX) break;
   }
@@ -253,8 +258,8 @@ async function compareDigests(
 }
 
 /**
- * Returns the histories from which a snapshot may have been restored, newest first: its own timeline before a bump, and then the earlier
- * timelines.
+ * Returns the histories from which a snapshot's cluster may have been restored, newest first. The first is the part of the snapshot's own
+ * timeline before the revision bump. The earlier timelines follow.
  */
 function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
   const raised = raisedTo(file) ?? 0;
@@ -301,9 +306,9 @@ async function lastSharedRow(
 }
 
 /**
- * Determines which revision was restored, starting from the last row that the snapshot and the source have in common. The restored revision
- * may be higher than that row, because a compaction has removed the snapshot's tombstones. A later revision of the source is accepted if
- * every key that was put after the common row has been deleted again by then. The search stops at the first change to a key that the
+ * Determines which revision was restored. The search starts at the last row that both the snapshot and the source backups contain. The
+ * restored revision may be later, because a compaction has removed the snapshot's tombstones. So a later revision of the source is accepted
+ * if all keys that were put since the common row had been deleted by that revision. The search stops at the first change to a key that the
  * snapshot still has.
  */
 async function originAfter(
@@ -330,8 +335,8 @@ async function originAfter(
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
   if (isContradicted) return at(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  // The snapshot has revisions that are newer than the backups. Those may have overwritten the keys whose rows are missing from the
-  // snapshot.
+  // The snapshot has revisions that are newer than the backups. If a row of the backups is missing from the snapshot, one of those newer
+  // revisions may have overwritten its key.
   if (limit === end && lastRow > end && compactRevision > end) {
     return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
   }
@@ -339,8 +344,8 @@ async function originAfter(
   if (limit < end) return at(limit);
   const chain = chainTo(stretchAt(source, end).timeline, end);
   const count = compactRevision < end ? 0 : (await LiveKeys.of(keyHistory(store, chain, { ...all, to: end }))).count;
-  // Compare the numbers of keys. Deletions that happened after the last backup have left no row, neither in the backups nor in the
-  // compacted snapshot.
+  // Compare the number of keys in the snapshot with the number in the backups. A deletion after the last backup shows only in this count,
+  // because neither the backups nor the compacted snapshot has a row for it.
   return kept.count < count
     ? { ...at(raised === undefined ? end : end + 1), isLowerBound: true }
     : { ...at(end), isLossless: true };

@@ -41,8 +41,8 @@ export class PrefixGroups {
     let closed: PrefixUsage[] | undefined;
     while (open.length > 0 && !beginsWith(item.key, open.at(-1)!.start)) (closed ??= []).push(open.pop()!.sum);
     const length = prefixLength(item.key, this.#depth);
-    // Search all open groups, not only the last one. In sorted order, the keys directly below a prefix are interleaved with the keys of its
-    // longer prefixes.
+    // Search all unfinished prefix groups, not only the newest group. In sorted order, the keys directly under a prefix are interleaved
+    // with the keys under its sub-prefixes.
     let group = open.findLast((one) => one.start.length === length);
     if (group === undefined) {
       const start = item.key.subarray(0, length);

@@ -14,7 +14,8 @@ const RESERVED_WORDS_MAX = 2 ** 26;
 /** The maximum size of the table, because record offsets are signed 32-bit integers. */
 const WORDS_MAX = 2 ** 31;
 /**
- * The memory limit is checked whenever another 4 MiB have been written, because allocated memory counts as used only once it is written.
+ * The memory limit is checked each time another 4 MiB of the table have been filled. Allocated memory counts as used only after it has been
+ * written to.
  */
 const STEP_SHIFT = 20;
 
@@ -84,8 +85,9 @@ export class UserKeys {
   }
 
   /**
-   * Loads what `find` will read for about a hundred packed keys into the CPU cache. These reads are independent of each other, so the CPU
-   * runs many of them in parallel. The sum of the values is returned, because the compiler would remove reads whose result is unused.
+   * Prefetches the memory that `find` will read for about a hundred keys, so that it is in the CPU cache. These reads are independent of
+   * each other, so the CPU runs many of them in parallel. The sum of the values is returned, because the compiler would remove reads whose
+   * result is unused.
    */
   prefetch(packed: Int32Array, starts: Int32Array, count: number): number {
     const slots = this.#slots;
@@ -146,8 +148,8 @@ export class UserKeys {
   }
 
   /**
-   * Returns the length of the common prefix of the keys at [start, end) of the order. It is at least `known`, or the length of the shortest
-   * key.
+   * Returns the length of the prefix that the keys at [start, end) of `order` have in common. The result is at least `known`, unless the
+   * shortest key is shorter than that.
    */
   sharedLength(order: Uint32Array, start: number, end: number, known: number): number {
     const { bytes } = this;

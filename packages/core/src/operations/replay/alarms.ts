@@ -18,7 +18,7 @@ const DEACTIVATE = 2;
  */
 export class Alarms {
   active: { memberId: bigint; alarm: number }[];
-  /** The only alarm type that is enforced, or undefined while all are. */
+  /** The single alarm type that etcd enforces, or undefined if etcd enforces all types. */
   #onlyEnforced: number | undefined;
 
   constructor(stored: readonly StoredAlarm[]) {

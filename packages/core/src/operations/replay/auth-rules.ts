@@ -16,7 +16,10 @@ export class AuthRules {
   /** True while etcd may have skipped its permission checks, as old releases do while an alarm is active. Every request is then allowed. */
   isWaived = false;
   readonly #store: AuthStore;
-  /** Collects the reasons why etcd may have decided the current request differently. The replay reports such requests as uncertain. */
+  /**
+   * Collects the reasons why the real etcd may have treated the current request differently from this replay. A request with any such
+   * reason is reported as uncertain.
+   */
   readonly #reasons: Reasons;
   /** Caches the key ranges that each user may read or write, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();
@@ -36,7 +39,7 @@ export class AuthRules {
   }
 
   allows(caller: Caller, right: Right, key: string, rangeEnd = ''): boolean {
-    // If a range ends before it begins, etcd's interval tree finds at most the permissions for its first key.
+    // If a key range ends before it begins, etcd can only find permissions that cover the range's start key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
     // Mark the outcome as uncertain. Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not

@@ -187,8 +187,8 @@ export class AuthStore {
   }
 
   /**
-   * Grants a permission to a role. etcd compares the new permission only with the role's first permission that has the same key. It
-   * replaces that permission if the range matches, and otherwise adds the new one.
+   * Grants a permission to a role. Like etcd, it looks only at the role's first existing permission with the same key. If that permission
+   * also has the same range end, it is replaced. Otherwise the new permission is added.
    */
   #grant(role: string, permissions: Permission[], granted: Permission, reasons: Reasons): boolean {
     const { key, rangeEnd } = granted;

@@ -10,16 +10,16 @@ export interface Doubts {
   patchRelease?: number;
   /** Transactions with a read that fails. They are skipped, because no client received an acknowledgement. */
   failedRead?: number;
-  /** Requests whose outcome depends on whether etcd was restarted during an alarm, or on its patch release. */
+  /** Requests whose outcome depends on etcd's patch release, or on whether etcd was restarted while an alarm was active. */
   duringAlarm?: number;
   /**
-   * Writes that a user other than root sent with a range that ends before it begins. They are applied if the user has permission for the
-   * first key of the range.
+   * Writes by a user other than root whose key range ends before it begins. The replay applies them if the user has permission for the
+   * range's start key.
    */
   reversedRange?: number;
   /**
-   * Repeated grants of a permission to a role that has many permissions, including others on the same key. etcd may have replaced the
-   * permission, or kept both.
+   * Requests that grant a role the same permission again, when the role has many permissions, including others on the same key. etcd may
+   * have replaced the existing permission, or kept both copies.
    */
   repeatedGrant?: number;
   /** Leases that are used, but whose grant is in neither the log nor the backups. They are assumed to exist. */

@@ -7,8 +7,8 @@ export interface KeySpan {
 }
 
 /**
- * Converts the range of an etcd request: no end means a single key, an end of one zero byte means no upper limit. Source: etcd
- * etcdserver/txn, mkGteRange.
+ * Converts the key range of an etcd request to a `KeySpan`. An empty range end means a single key. A range end of one zero byte means that
+ * there is no upper limit. Source: etcd etcdserver/txn, mkGteRange.
  */
 export function spanOf(key: string, rangeEnd: string): KeySpan {
   if (rangeEnd === '') return { from: key, to: `${key}\0` };

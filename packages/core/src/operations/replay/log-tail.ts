@@ -3,8 +3,8 @@ import { scanWal } from '../../formats/datadir/scan-wal.ts';
 import { segmentsFrom, type WalSegment } from '../../formats/datadir/wal-segments.ts';
 
 /**
- * The maximum size of the unapplied entries that are held in memory. etcd commits its database ten times a second, so more than this means
- * that an old copy of the database was combined with a newer log.
+ * The maximum size of the unapplied raft entries that are held in memory. etcd commits its database ten times a second, so few entries are
+ * ever unapplied. Exceeding this limit means that an old copy of the database was combined with a newer log.
  */
 const TAIL_BYTES_MAX = 512 * 1024 * 1024;
 

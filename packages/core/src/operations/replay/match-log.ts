@@ -23,8 +23,8 @@ export interface Row {
 }
 
 /**
- * Limits on how much of the log is compared. They keep the check within a fraction of a second, because etcd does not start until it has
- * finished.
+ * Limits on how much of the raft log is compared. They keep the check within a fraction of a second, which matters because etcd's startup
+ * waits for the check.
  */
 const ENTRIES_MAX = 10_000;
 const BYTES_MAX = 16 * 1024 * 1024;
@@ -44,7 +44,8 @@ export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[],
   const rows = new Map<Revision, Row[]>();
   const rowsAt = (revision: Revision): Row[] =>
     rows.get(revision) ?? rows.set(revision, readRows(file, revision)).get(revision)!;
-  // An alignment is one possible pairing of entries with revisions. It is stored as the newest revision that has no entry yet.
+  // An alignment is one possible pairing of raft entries with revisions. Each alignment is stored as one number: the newest revision that
+  // is not yet paired with an entry.
   let alignments = [info.revision];
   const applied = appliedIndex ?? Number(info.consistentIndex);
   // etcd 3.4 (which stores no term) advances its applied index only with a write, so its database may already contain alarms or auth

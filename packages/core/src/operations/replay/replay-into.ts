@@ -47,7 +47,7 @@ export async function replayInto(
   using reader = new EntryReader();
   for (const batch of inBatches(entries)) {
     const requests = batch.filter(({ isRequest }) => isRequest).map((entry) => decodeRaftRequest(reader.read(entry)));
-    // The writer only appends pages until it commits, so the reader keeps seeing the state before the batch.
+    // The reader keeps seeing the database as it was before the batch, because the writer only appends pages until it commits.
     using writer = BoltWriter.open(path);
     using file = BoltFile.open(path);
     const edge = writer.rightEdge(ROW_BUCKET);

@@ -76,7 +76,7 @@ export async function replayLog(
 export interface AppliedRequests {
   applier: RequestApplier;
   auth: AuthStore;
-  /** The last version of the cluster that the requests set, or else that of the database. */
+  /** The cluster version that the requests set most recently. If they set none, it is the cluster version in the database. */
   clusterVersion: string | undefined;
 }
 
@@ -94,8 +94,8 @@ export async function applyRequests(
   const mayHaveUsers = auth.isEnabled || requests.some(({ kind }) => kind === 'auth');
   const wanted = new WantedKeys();
   for (const request of requests) wanted.add(request, mayHaveUsers);
-  // If the database has no cluster version yet, take the first one that a request sets. A new cluster may serve requests before it has set
-  // its version.
+  // If the database has no cluster version yet, use the first version that any request sets. A new cluster may serve requests before it has
+  // set its version.
   let clusterVersion = info.clusterVersion ?? requests.map(versionSetBy).find((version) => version !== undefined);
   const applier = new RequestApplier({
     info,

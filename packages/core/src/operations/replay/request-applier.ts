@@ -56,8 +56,8 @@ export class RequestApplier {
   readonly #rules: AuthRules;
   readonly #onRow: RowSink;
   /**
-   * The transaction checks that depend on the etcd version. `certain` has those that this etcd definitely makes. `possible` has those that
-   * it may make, if its patch release is unknown.
+   * The checks on transactions that only some etcd versions perform. `certain` lists the checks that this etcd version definitely performs.
+   * `possible` lists the checks that it may perform, if its patch release is unknown.
    */
   #checks: ReturnType<typeof txnChecksOf>;
 
@@ -231,7 +231,8 @@ export class RequestApplier {
   }
 
   #recordLease(id: bigint, grantedTtlSeconds: number): void {
-    // If revoking the lease has deleted keys, the record gets the revision of those deletions, which is still being written.
+    // If revoking the lease deleted keys, the lease record gets the revision of those deletions. That revision is still being written, so
+    // `this.revision` does not include it yet.
     const askedAtRevision = this.revision + (this.#changes > 0 ? 1 : 0);
     this.leaseRecords.push({
       id,

@@ -3,8 +3,8 @@ export interface TxnChecks {
   /** Whether etcd checks the permissions for the operations of a nested transaction (CVE-2026-33343). */
   nestedRights: boolean;
   /**
-   * Whether etcd checks the permissions for the lease and the previous value of a put in a transaction. Outside transactions, it always
-   * did.
+   * Whether etcd checks the permissions for the lease and the previous value of a put inside a transaction. For a put outside a
+   * transaction, every etcd version checks them.
    */
   putRights: boolean;
   /** Whether the alarm NOSPACE also makes etcd refuse the puts of a nested transaction. */
@@ -36,8 +36,8 @@ const FIRST_PATCH: Readonly<Record<keyof TxnChecks, Readonly<Record<number, numb
 const OLDEST_MINOR = 4;
 
 /**
- * Returns the checks that an etcd version definitely makes, and those that it may make. The two sets differ if the patch release is
- * unknown, as in `3.5`. A data directory never records the patch release.
+ * Returns two sets of checks on transactions: the checks that an etcd version definitely performs, and the checks that it may perform. The
+ * sets differ if the patch release is unknown, as in `3.5`. A data directory never records the patch release.
  */
 export function txnChecksOf(version: string | undefined): { certain: TxnChecks; possible: TxnChecks } {
   const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/.exec(version ?? '') ?? [];

@@ -14,8 +14,8 @@ export class WantedKeys {
   #merged: KeySpan[] | undefined;
 
   /**
-   * Adds the keys of a request. `withLeases` is needed if authentication is enabled, because the keys of a lease then decide who may use
-   * it.
+   * Adds the keys of a request. Set `withLeases` if authentication is enabled, because a user may then use a lease only with permission for
+   * all keys that are attached to it.
    */
   add(request: RaftRequest | RequestOp, withLeases: boolean): void {
     switch (request.kind) {

@@ -50,8 +50,8 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   };
   for await (const { entry, reader } of options.deltas) {
     requireOfChain({ entry, reader }, options);
-    // Skip the rows that earlier deltas have already appended. The limit is set once per delta, because a revision may span several blocks
-    // of one delta, but never two deltas.
+    // Skip the rows that earlier deltas have already appended. `clipAt` is set once per delta and not per block, because a revision may
+    // span several blocks of one delta. A revision never spans two deltas.
     const clipAt = appended.lastRevision;
     const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
     try {

@@ -33,9 +33,9 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
     await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
-  // Pages that the new file does not have are read from the stored full snapshot, to which both `pages` and `lower` refer. `pages` is
-  // needed at least until the copy ends. `lower` is needed permanently if the restore is an overlay (`isLayered`). `plan.cutFull` means
-  // that the snapshot has rows above the requested revision.
+  // `pages` and `lower` both refer to the stored full snapshot, which supplies any page that the new file does not have. `pages` is needed
+  // at least until the copy ends. `lower` is needed permanently if the new file holds only changed pages (`isLayered`). `plan.cutFull`
+  // means that the snapshot has rows after the requested revision.
   const { lower, pages } = fetched;
   if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
   const facts = await blaming(full.key, async () => {

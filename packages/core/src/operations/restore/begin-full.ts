@@ -12,7 +12,7 @@ export interface BeginFullOptions extends FetchFullOptions {
   onWhole: () => void;
 }
 
-/** A full snapshot that may still be being copied. Disposing of it stops the copy, and no thread uses the file afterwards. */
+/** A full snapshot whose copy may still be running. Disposing of this object stops the copy, after which no thread uses the file. */
 export interface BegunFull extends FetchedFull, AsyncDisposable {
   /** The stored full snapshot. Pages that may not have been copied yet are read from it. */
   pages: LowerFile | undefined;

@@ -121,7 +121,10 @@ function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: R
   return new Warning('leaseTtlsUnknown', { count, seconds });
 }
 
-/** Builds the warning about restored alarms. They belong to members that do not exist in the new cluster, but etcd still enforces them. */
+/**
+ * Builds the warning about alarms in the restored database. The members that raised these alarms do not exist in the new cluster, but etcd
+ * still enforces the alarms.
+ */
 function alarmWarning({ alarms }: StoreInfo): Warning {
   return new Warning('alarmsRestored', { alarms: [...new Set(alarms.map(({ alarm }) => alarm))] });
 }
@@ -181,8 +184,8 @@ function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
 }
 
 /**
- * Returns a filter that accepts the lease records that have a TTL or are later than `revision`. Any other record only shows that a lease
- * with the same ID ended earlier, which says nothing about a lease that is in use at `revision`.
+ * Returns a filter that accepts a lease record if it has a TTL or is later than `revision`. Any other record only shows that an earlier
+ * lease with the same ID had ended. It says nothing about the lease that is in use at `revision`.
  */
 function isUsefulHint(revision: Revision): (record: LeaseRecord) => boolean {
   return (record) => record.grantedTtlSeconds > 0 || record.askedAtRevision > revision;

@@ -30,8 +30,8 @@ const RANGE_BYTES = 3 * 1024 * 1024;
 const SHORT_LIVED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * Which deltas are verified by SHA-256. `small` means deltas of at most 256 KiB, for which the hash costs less than opening the object. The
- * hash also detects damage in the 32 bytes of the SHA-256 itself, which no CRC covers.
+ * Which deltas are verified by SHA-256. `small` means deltas of at most 256 KiB, for which hashing costs less than opening the object. The
+ * SHA-256 check also detects damage to the stored SHA-256 value itself, which no CRC covers.
  */
 export type Sha256Checks = 'all' | 'small' | 'none';
 
@@ -204,7 +204,10 @@ async function* ofSize(chunks: AsyncIterable<Buffer>, entry: DeltaEntry): AsyncG
   if (bytes !== entry.bytes) throw wrongSize(entry, bytes);
 }
 
-/** Opens a delta, and checks it against its name and, if `sha256` was computed, against that hash. */
+/**
+ * Opens a delta, and checks that its content matches its name. If `sha256` was computed, the delta's checksum is compared with that value
+ * too.
+ */
 async function checkedReader(entry: DeltaEntry, source: DeltaSource, sha256: string | undefined): Promise<DeltaReader> {
   const reader = await DeltaReader.open(source);
   const { facts } = reader;

@@ -82,8 +82,8 @@ export interface FetchedFull {
 export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull> {
   const { store, full, path, skipHashCheck, unpacked, isLayered = false } = options;
   return await blaming(full.key, async () => {
-    // Use the file that was fetched earlier only if it still exists. A previous attempt may have moved it, and then failed on a damaged
-    // delta.
+    // Use the file that was fetched earlier only if it still exists. A previous restore attempt may have moved the file before failing
+    // because of a damaged delta.
     if (unpacked?.key === full.key && (isLayered || unpacked.isCopy) && existsSync(unpacked.path)) {
       return await useUnpacked(unpacked.path, options);
     }
@@ -115,7 +115,10 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
   return manifest.codec === 'none' && manifest.encryption === undefined;
 }
 
-/** Returns the block checksums of the full snapshot under an overlay. They are used to verify its pages when those are read. */
+/**
+ * Returns the block checksums of the full snapshot from which an overlay (a file of changed pages) reads its other pages. The checksums
+ * verify those pages as they are read.
+ */
 function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
   const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;

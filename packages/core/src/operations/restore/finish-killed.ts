@@ -4,8 +4,8 @@ import { directoriesOf, type RestoreMember } from './restore-options.ts';
 import { StagedDirectory } from './staged-directory.ts';
 
 /**
- * Returns whether another process is running the restore with this ID. The check takes 15 s if that process may be on another host or in
- * another container, because only its heartbeat can be observed.
+ * Returns whether another process is running the restore with this ID. A process on another host or in another container can be detected
+ * only by watching its heartbeat, so the check then takes 15 s.
  */
 export async function isBeingRestored(members: readonly RestoreMember[], id: string): Promise<boolean> {
   const atWork = await Promise.all(directoriesOf(members).map((path) => StagedDirectory.isAtWork(path, id)));
@@ -40,8 +40,8 @@ export async function finishKilledRestore(
   }
   const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
-    // Take over all directories before renaming the first one. The original restore may still be running after all. If it failed while it
-    // still owned its directories, it would delete those that are already at their final paths.
+    // Take over all staging directories before renaming any of them, because the original restore may in fact still be running. If it
+    // failed while it still owned its directories, it would delete even those that were already at their final paths.
     for (const stage of stages) await stage.takeOver(id);
     for (const stage of waiting) await stage!.publish();
     // The restore has succeeded even if this cleanup fails.

@@ -168,8 +168,8 @@ function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Po
   }
   let most = 0;
   for (let from = 1, to = 1; from < known.length; from++) {
-    // Count the revisions that may have been written within one second after the last revision of `from`. The count includes each following
-    // object, and stops after the first object that is dated at least a second later.
+    // Count the revisions that may fall into one second, starting with the object at `from`. The count includes each following object, and
+    // stops after the first object that is dated at least a second later.
     to = Math.max(to, from);
     while (to + 1 < known.length && known[to]!.timeMs < known[from]!.timeMs + SECOND_MS) to++;
     most = Math.max(most, known[to]!.revision - known[from - 1]!.revision);
