@@ -84,8 +84,8 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
   },
   PersistentVolume: ({ metadata, spec }) => {
     keepWithin(metadata, 'finalizers', (finalizer) => !DRIVER_FINALIZER.test(textIn(finalizer)));
-    // Set the uid in the volume's `claimRef` to an empty string instead of omitting it, so that `kubectl apply` clears the uid in a
-    // Released volume. Otherwise the volume could not bind to a new claim.
+    // Set the uid in the PersistentVolume's `claimRef` to an empty string instead of omitting it. `kubectl apply` then clears the old
+    // claim's uid from a Released volume. Otherwise the volume could not bind to a new claim.
     const claim = objectIn(spec['claimRef']);
     if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });
   },

@@ -35,7 +35,8 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   }
   if (entries.some((entry) => isOlder(entry, known))) return [];
   const isNewest = (entry: JsonObject): boolean => !known.some((other) => timeOf(entry) < timeOf(other));
-  // An entry with a new time identifies the client that wrote. A manager that only loses fields to another manager keeps its old time.
+  // The managedFields entry with a new timestamp identifies the client that made the write. A manager that only loses fields to another
+  // manager keeps its old timestamp.
   const identities = new Set(known.map(identityOf));
   const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
@@ -45,8 +46,8 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   const [owner, ...others] = entries.filter(owns);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
-  // If the field's owner has changed but the new owner's entry has an old time, an old version of the object was written back. That owner
-  // did not make this write.
+  // The field may have a new owner whose managedFields entry has an old timestamp. That means that an old version of the object was written
+  // back, so this owner did not make the write.
   const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
   return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
     ? [managerName(owner)]

@@ -21,8 +21,8 @@ export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): Rele
 }
 
 /**
- * Returns whether a release record is marked as uninstalling. `helm uninstall` sets this mark before it deletes anything, and Helm then
- * neither lists nor upgrades the release.
+ * Returns whether a Helm release record has the status "uninstalling". `helm uninstall` sets this status before it deletes anything. Helm
+ * neither lists nor upgrades a release with this status.
  */
 export function isUninstalling(stored: StoredObject): boolean {
   return statusOf(stored) === 'uninstalling';

@@ -10,7 +10,10 @@ const FIELDS_MAX = 10;
  * no `ChangeNote`.
  */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
-/** The uids of this many keys are remembered, to recognize an object that was undeleted. */
+/**
+ * The number of etcd keys for which the object's uid is remembered. A remembered uid shows when a deleted object was brought back by an
+ * undelete.
+ */
 const UIDS_MAX = 100_000;
 /** Metadata fields that change as a side effect of other changes. */
 const BYPRODUCTS =

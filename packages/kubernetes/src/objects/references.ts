@@ -40,8 +40,8 @@ const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
   StatefulSet: (set) => [
     ...inTemplate(set),
-    // The StorageClasses of the claim templates are optional dependencies, because the claims usually exist already, and each claim is
-    // checked for its own StorageClass.
+    // Treat the StorageClasses in the claim templates as optional dependencies. The claims usually exist already, and each claim's own
+    // StorageClass is checked separately.
     ...objectsIn(fieldAt(set, 'spec', 'volumeClaimTemplates')).map((one) => ({ ...inClaim(one), isOptional: true })),
   ],
   PersistentVolumeClaim: (claim) => [inClaim(claim)],

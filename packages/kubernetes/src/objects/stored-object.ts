@@ -36,8 +36,8 @@ export interface EncryptionAtRest {
   provider: string;
   version: string;
   /**
-   * The name of the key or of the KMS plugin in the EncryptionConfiguration. With aesgcm and secretbox, the end of a name that contains
-   * colons cannot be determined. Such a name is therefore cut at its first colon, unless it ends with a timestamp.
+   * The name of the encryption key or KMS plugin in the EncryptionConfiguration. With aesgcm and secretbox, the stored value does not show
+   * where a name with colons ends. The name is then cut at its first colon, unless it ends with a timestamp.
    */
   keyName: string;
   /** For KMS v2, this is the plugin's id of the key, which changes with each rotation. */

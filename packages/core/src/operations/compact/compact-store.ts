@@ -52,8 +52,8 @@ export interface CompactStoreReport {
   rowsKept: number;
   rowsDropped: number;
   /**
-   * The CRC-32C of the bucket name `key` and the copied rows, as read from the source. After a compaction at the last revision, this value
-   * equals the HashKV result of the source.
+   * The CRC-32C of the bucket name `key` and the copied rows, as they were read from the source. If the compaction is at the file's last
+   * revision, this value equals etcd's HashKV for the source.
    */
   hash: number;
   sourceBytes: number;

@@ -53,7 +53,7 @@ export class NewFile implements AsyncDisposable {
   }
 }
 
-/** Deletes the temporary `.part` files that exited processes left behind for this target path. */
+/** Deletes the temporary `.part` files of this target path, if the processes that created them have exited. */
 async function removeStale(path: string): Promise<void> {
   const prefix = `${basename(path)}.`;
   for (const name of await readdir(dirname(path))) {

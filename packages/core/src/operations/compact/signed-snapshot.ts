@@ -22,7 +22,7 @@ interface SignedResult extends Record<string, unknown> {
 export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions<Report>, 'restore' | 'signal'> {
   /** Id of the request. */
   id: string;
-  /** Builds the result of the restore, which is stored as JSON in the receipt. */
+  /** Builds the result of the restore. The result is stored as JSON in a receipt file next to the snapshot. */
   resultOf: (report: Report, file: FileFacts) => SignedResult;
 }
 
@@ -46,7 +46,8 @@ export async function writeSignedSnapshot<Report>(
     const { path: builtPath, bytes } = built.file;
     const result = resultOf(built.report, { bytes, sha256: built.wholeSha256 });
     await stage.refuseIfLost();
-    // Write the receipt before the snapshot file gets its final name. If the process dies in between, the receipt is simply ignored.
+    // Write the receipt (the record of the result) before the snapshot file gets its final name. If the process dies between these two
+    // steps, the receipt is ignored.
     await writeReceiptIn(dirname(path), { id, result });
     await rename(builtPath, file.workPath);
     await file.publish();

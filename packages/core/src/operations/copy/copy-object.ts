@@ -54,8 +54,8 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
   const isSmall = item.bytes <= COPIED_WHOLE_BYTES_MAX && item.kind !== 'full';
   if (item.kind === 'delta' && !isSmall) await assertDeltaEnd(item, options);
   if (item.differs === true) {
-    // The two stores differ. Read and verify a small source object, to find out whether the damage is in the source. A full snapshot is not
-    // read, because its size was already compared with its manifest.
+    // The object differs between the two stores. If it is small, read and verify the source's copy to find out whether that copy is
+    // damaged. A full snapshot is not read, because its size was already compared with its manifest.
     if (isSmall) await readChecked(item, options);
     throw differs(item, options.target);
   }
@@ -194,8 +194,8 @@ class ObjectChecksum {
   /** @throws ObjectProblem */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
-    // The size of a rewritable record is not checked, because the record may have changed since the listing. `assertDocument` verifies its
-    // embedded checksum instead.
+    // Skip the size check for a record that can be overwritten, because it may have changed since the store was listed. `assertDocument`
+    // verifies the record's embedded checksum instead.
     if (this.#bytes !== bytes && !isRewritable(key)) {
       throw damagedObject(key, `it has ${this.#bytes} bytes, but the store listed it with ${bytes}`);
     }

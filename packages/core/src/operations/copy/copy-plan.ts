@@ -84,8 +84,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
     leases: leases.filter(({ key }) => !options.exclude.has(key)),
   }));
   const documents = documentsOf(sides, timelines, options);
-  // In an empty target, write the timeline records first. If two copies into that target start at the same time, only one of them can
-  // create these records.
+  // In an empty target, first write the timeline records, which identify the cluster's history. If two copy operations start at the same
+  // time, only one of them can create these records.
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
@@ -197,8 +197,8 @@ class CopyPlanner {
     const found = this.#targetFulls.get(key);
     const isThere = target.objects.has(key);
     if (target.objects.has(record) && !isThere) {
-      // The target has the manifest, but has lost the snapshot. Copy the manifest first, because that step checks that both stores have the
-      // same manifest.
+      // The target has the snapshot's manifest, but has lost the snapshot itself. Copy the manifest first, because copying it checks that
+      // both stores have the same manifest.
       this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }

@@ -95,8 +95,8 @@ export interface CopyReport {
   /** The full snapshots that were not copied because their upload to the source is still running or was interrupted. */
   incomplete: IncompleteEntry[];
   /**
-   * The objects that garbage collection deleted from the source during the copy, although the copy had asked it to wait (with a hold
-   * record).
+   * The objects that garbage collection deleted from the source during the copy. They were deleted even though the copy had written a hold
+   * (a record that delays garbage collection).
    */
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
@@ -120,8 +120,8 @@ export interface CopyReport {
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  // A hold protects the source from garbage collection. It is not needed if the source has `asOfMs`: that is a view of a versioned bucket
-  // at a past time, from which nothing can be deleted.
+  // A hold is a record that protects the source from garbage collection. A source with `asOfMs` needs no hold. It is a view of a versioned
+  // bucket at a past time, from which nothing can be deleted.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {
@@ -222,7 +222,8 @@ async function readSide(
   cluster: string,
   signal: AbortSignal | undefined,
 ): Promise<CopySides['source']> {
-  // The inventory and the object map come from a single listing, because a daemon may add objects between two listings.
+  // Build the inventory and the object map from the same listing. Two separate listings could differ, because a daemon may add objects at
+  // any time.
   const objects = new Map<string, ObjectInfo>();
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => objects.set(found.key, found) });
   return { inventory, objects };

@@ -6,9 +6,9 @@ import { mergeTimelines } from './beyond-policy.ts';
 import type { CopyPlan, CopySides } from './copy-plan.ts';
 
 /**
- * Returns the restorable range to record in the target after a copy, or undefined if no new record is needed. Backups that the source's
- * retention policy deleted, or that the copy skipped, do not count as a gap in the target. Backups that either store has lost do count as a
- * gap. This function has no side effects.
+ * Returns the range of restorable revisions to record in the target after a copy, or undefined if no new record is needed. A revision in
+ * this range that cannot be restored is later reported as a gap. So the range includes backups that either store has lost. It excludes
+ * backups that the source's retention policy deleted, or that the copy skipped. This function has no side effects.
  */
 export function promiseOfCopy({ source, target }: CopySides, { timelines }: CopyPlan): PromiseRecord | undefined {
   const after = { ...target.inventory, timelines: mergeTimelines(timelines, target.inventory.timelines) };

@@ -58,8 +58,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
 }
 
 /**
- * Reads the receipts of both stores. A copy writes the source's receipt first, so this function reads the off-site copy's receipt first. A
- * concurrent copy then cannot make the off-site copy appear newer than the source.
+ * Reads the receipts (records of finished copies) from both stores. The off-site copy's receipt is read first, because a copy writes the
+ * source's receipt first. In this order, a concurrent copy cannot make the off-site copy appear newer than the source.
  */
 export async function readReceipts({
   source,
@@ -73,8 +73,8 @@ export async function readReceipts({
 }
 
 /**
- * Returns whether the off-site copy belongs to a different source store. The `host` that made the last copy is allowed to move its backups
- * to a new store, or to copy them back.
+ * Returns whether the off-site copy belongs to a different source store. The result is false for the `host` that made the most recent copy,
+ * because that host may move its backups to a new store, or copy them back.
  */
 export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
   if (received === undefined) return false;
@@ -88,8 +88,8 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   const receipts = await readReceipts(options);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
   const { host, startedAt, isPromoted } = receipts.received!;
-  // The source's receipt is unreadable or missing. If its object exists, even damaged, some host has copied this store to this destination
-  // before, so the copy is allowed.
+  // The source's receipt (the record of a finished copy) is unreadable or missing. Even a damaged receipt shows that this store was copied
+  // to this destination before, so the copy is allowed if the receipt exists.
   const sentKey = receiptKey(options.cluster, options.destination);
   if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
   const [place, key] = [options.target.description, receiptKey(options.cluster)];

@@ -48,7 +48,10 @@ const OVERLAP_REVISIONS_MAX = 1_000;
  * be missing between the backups and the log, and a client may have repeated one or two writes.
  */
 const OVERLAP_REVISIONS_MIN = 3;
-/** Maximum number of anchors that are tried for one contiguous sequence of log entries. Each attempt costs a restore. */
+/**
+ * The maximum number of positions in one contiguous sequence of raft entries that are tried as the match for the backups. Each attempt
+ * costs a restore.
+ */
 const ANCHORS_MAX = 3;
 /** The TTL assumed for a lease whose grant is unknown, as in a restore. */
 const UNKNOWN_TTL_SECONDS = 60;

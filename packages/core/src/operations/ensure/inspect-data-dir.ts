@@ -210,7 +210,7 @@ async function compareWithLog(
 }
 
 /**
- * Replays the WAL, or returns undefined if this version of etcd-ops cannot replay it. Such a WAL does not count as damaged, because etcd
+ * Replays the WAL, or returns undefined if this version of etcd-ops cannot replay it. The WAL then does not count as damaged, because etcd
  * itself may be able to replay it.
  */
 async function replayIfPossible(

@@ -82,8 +82,8 @@ export interface Salvage {
   problems: string[];
   missing: MissingWrites;
   /**
-   * True if the backups have later revisions than the recovered state, but could not be matched to the log. The backups may then contain
-   * the missing writes.
+   * True if the backups have later revisions than the recovered state, but could not be matched to a position in the raft log. The writes
+   * that were not recovered may then be in the backups.
    */
   mayBeStored?: boolean;
   disagreement?: Disagreement | undefined;
@@ -128,7 +128,7 @@ export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> 
   };
 }
 
-/** Chooses between the best database of the directory and the replay of its whole log. */
+/** Chooses between two states: the best database in the data directory, and the state rebuilt by replaying the whole raft log. */
 async function chooseOwnState(
   base: SourcedBase | undefined,
   log: SalvagedWal,
@@ -158,7 +158,10 @@ async function chooseOwnState(
   return about === undefined ? { state } : { state: database, disagreement: { about, trusted: 'database' } };
 }
 
-/** Tries one database after another, until one reaches the last raft entry that the directory mentions. */
+/**
+ * Tries one starting database after another. It stops when the recovered state reaches the highest raft index that the data directory
+ * mentions.
+ */
 class BaseSearch {
   best: SourcedBase | undefined;
   readonly problems: string[] = [];

@@ -13,8 +13,8 @@ import {
 } from './host-file.ts';
 
 /**
- * The maximum number of attempts to read all files without any of them changing. A few are enough, because files that are renewed together,
- * such as a certificate and its key, soon stop changing.
+ * The maximum number of attempts to read all files while none of them changes. A few attempts are enough, because renewing related files,
+ * such as a certificate and its key, takes only a short time.
  */
 const ATTEMPTS_MAX = 5;
 const PAUSE_MS = 200;

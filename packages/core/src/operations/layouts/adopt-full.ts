@@ -131,8 +131,8 @@ async function storeFull(
   const { revision, compactRevision, lastRevisionDigest: digest, lastRevisionRows } = info;
   const facts = { cluster, timeline, revision, codec };
   const taken = { ...facts, createdAtMs, ...encryptionOfPacking(packing) };
-  // The names from other tools record only whole seconds, so two snapshots can have the same revision and time. Add milliseconds until the
-  // key is unused, so that neither snapshot overwrites the other.
+  // Other tools put only whole seconds into their file names, so two snapshots can have the same revision and time. Add milliseconds to the
+  // time until the object name is unused, so that neither snapshot overwrites the other.
   while ((await store.stat(manifestKey(fullKey(taken)))) !== undefined) taken.createdAtMs++;
   const key = fullKey(taken);
   const manifest: FullManifest = {

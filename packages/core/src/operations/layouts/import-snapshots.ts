@@ -19,9 +19,9 @@ export interface ImportJob {
 }
 
 /**
- * Returns all snapshots of another tool's repository, with the full snapshots of each timeline before its deltas. This order ensures that
- * even an interrupted import has written a manifest, which marks the backups in the target as imported. The deltas of a timeline without a
- * full snapshot are skipped, because they cannot be restored.
+ * Returns all snapshots of another tool's repository. Within each timeline, full snapshots come before deltas. A full snapshot's manifest
+ * marks the target's backups as imported, and this order writes that mark even if the import is interrupted. The deltas of a timeline
+ * without a full snapshot are skipped, because they cannot be restored.
  */
 export function importItemsOf({ objects }: ForeignRepository): ImportItem[] {
   const fulls = objects.filter(({ kind }) => kind === 'full');

@@ -114,7 +114,8 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const aborting = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
   else await store.putStream(key, await encryptMerged(path, merged, recipients), aborting);
-  // Read the merged delta back from the store and verify that copy, because garbage collection relies on it when it deletes the inputs.
+  // Read the merged delta back from the store and verify it. Garbage collection will delete the input deltas, so the stored copy must be
+  // intact.
   const stored = (await entryOf(store, { ...name, key }))!;
   try {
     const known = { spoolDir, writtenSha256: facts.sha256 };
@@ -152,7 +153,9 @@ async function entryOf(
   return found === undefined ? undefined : { ...name, bytes: found.bytes, modifiedAtMs: found.modifiedAtMs };
 }
 
-/** Verifies a merged delta that already exists. It may come from a process that was killed, or may be damaged by a bad disk. */
+/**
+ * Verifies a merged delta that is already in the store. The process that wrote it may have been killed, or a bad disk may have damaged it.
+ */
 async function isIntact(
   entry: DeltaEntry,
   known: { spoolDir: string; writtenSha256: string },

@@ -56,9 +56,9 @@ export function windowName({ timeline, first, last }: Pick<MergeJob, 'timeline' 
 }
 
 /**
- * Chooses the deltas to merge, without side effects. It needs no record of earlier merges, because a time window that consists of a single
- * delta needs no further merge. A merge produces the same name and bytes whichever objects it reads, so any number of processes may merge
- * concurrently. The largest windows come first, so that old unmerged deltas are read only once.
+ * Chooses the deltas to merge, without side effects. Deltas are merged by time window. No record of earlier merges is needed, because a
+ * window with a single delta is already merged. Merging a window always produces the same name and bytes, even from different input
+ * objects, so several processes may merge concurrently. The longest windows come first, so that old unmerged deltas are read only once.
  */
 export function planMerges(
   inventory: Inventory,

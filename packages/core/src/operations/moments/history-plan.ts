@@ -38,7 +38,7 @@ export function planHistory(
   return steps;
 }
 
-/** Among the full snapshots with a revision above `reached`, returns the one whose history goes back furthest. */
+/** Returns the full snapshot whose revision history goes back furthest. Only snapshots with a revision after `reached` are considered. */
 function nextFull(fulls: readonly FullEntry[], reached: Revision): FullEntry | undefined {
   const further = fulls.filter(({ revision }) => revision > reached);
   return further.toSorted((left, right) => lowestRevision(left) - lowestRevision(right))[0];

@@ -41,7 +41,7 @@ export interface HistoryEntry {
   storedBytes: number;
   /** A time at which the revision already existed, or undefined if no time is known. */
   reachedMs?: number | undefined;
-  /** False if the revision may have been written long before `reachedMs`. */
+  /** True if `reachedMs` is close to the time of the write. If false, the revision may have been written much earlier. */
   isTimeClose: boolean;
   /**
    * The number of the timeline (history of the cluster) that contains this revision. It is set only for revisions from before the cluster

@@ -87,8 +87,8 @@ export interface StoredMoment extends Moment {
    */
   visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void>;
   /**
-   * Returns a view at another revision. `own` overrides fields of `facts` in the new view, so that several requests can share one open
-   * state but have different warnings.
+   * Returns a view at another revision. In the new view, `own` overrides fields of `facts`. Several requests can therefore share one open
+   * database, but have different warnings.
    */
   at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment;
 }

@@ -15,7 +15,7 @@ import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 export interface LineageOptions extends TraceOptions {
   /** The timeline to follow. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /** Restores of the cluster that happened before this time are not traced back. */
+  /** The history is followed back only through restores of the cluster that happened since this time. */
   sinceMs?: number | undefined;
 }
 
@@ -99,8 +99,8 @@ async function traceFull(
 }
 
 /**
- * Returns the revision that the cluster had at a given time, across all timelines of its history (`Lineage`). If a later restore discarded
- * that revision, this returns the restored revision.
+ * Returns the revision that the cluster had at a given time. The search includes the timelines from before any restores (`Lineage`). If a
+ * later restore discarded that revision, the result is the revision to which the cluster was restored.
  * @throws EtcdOpsError as `resolveTime`.
  */
 export async function revisionAtTime(

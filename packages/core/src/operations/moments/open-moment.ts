@@ -138,7 +138,7 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
   return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
 
-/** Opens the newest cache entry, and overlays it with the changes that were captured since. */
+/** Opens the newest cached restore, and combines it with the changes that were captured after its last revision. */
 async function growMoment(planned: PlannedMoment, cache: MomentCache): Promise<StoredMoment | undefined> {
   const { plan, origin, readLater } = planned;
   if (readLater === undefined) return undefined;
@@ -173,8 +173,9 @@ function openEntry(entry: CacheEntry): IndexedFiles | undefined {
 }
 
 /**
- * Verifies the checksums of a full snapshot that a cache entry reads in place, because a disk can corrupt a file without changing its
- * timestamps. If the snapshot is damaged, the entry is dropped, so that the next call restores the state from other backups.
+ * Verifies the checksums of a stored full snapshot from which a cache entry reads its pages. The check is needed because a disk can corrupt
+ * a file without changing its timestamps. If the snapshot is damaged, the cache entry is dropped, so that the next call restores the state
+ * from other backups.
  */
 class CachedRuns extends SingleRuns {
   readonly #entry: CacheEntry;

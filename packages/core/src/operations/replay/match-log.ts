@@ -94,8 +94,8 @@ function changesRulesAfter(runs: readonly (readonly LogEntry[])[], index: number
 }
 
 /**
- * Returns whether etcd must have accepted a request. With authentication enabled, that is certain only for root, because some etcd releases
- * refuse other users after a restart (etcd-io/etcd#14355).
+ * Returns whether etcd must have accepted a request. With authentication enabled, this is certain only for requests from root. Some etcd
+ * releases refuse the requests of other users after a restart (etcd-io/etcd#14355).
  */
 function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
   if (request.kind !== 'put' || request.lease !== 0n || request.ignoreValue || request.ignoreLease) return false;

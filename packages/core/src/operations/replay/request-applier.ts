@@ -48,7 +48,7 @@ export class RequestApplier {
   compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
-  /** The reasons why the outcome of the current request is uncertain. They are counted only if the request changes something. */
+  /** The reasons why the outcome of the current request is uncertain. The request is reported as uncertain only if it changes something. */
   readonly #reasons: Reasons = new Set();
   readonly #leases: Set<bigint>;
   readonly #keyspace: Keyspace;

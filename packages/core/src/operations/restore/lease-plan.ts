@@ -55,7 +55,7 @@ interface LeaseFacts {
    * there is none, it is the newest record from before the full snapshot.
    */
   hint?: LeaseRecord;
-  /** The newest revision, up to the restored one, at which etcd reported the lease as expired or revoked. */
+  /** The newest revision at which etcd reported the lease as expired or revoked. Revisions after the restored revision are ignored. */
   gone?: Revision;
 }
 

@@ -190,7 +190,7 @@ function planWithout(
   try {
     return planRestore(inventory, { kind: 'revision', revision, timeline }, { exclude });
   } catch (error) {
-    // The revision was restorable until the damage was found. So report the damage, not the planner's error that follows from it.
+    // The revision was restorable until a backup turned out to be damaged. So report the damage, which is the cause of this planning error.
     if (isEtcdOpsError(error) && PLAN_CODES.includes(error.code)) {
       throw withAlternative(damage, inventory, exclude, timeline);
     }

@@ -195,9 +195,9 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
 }
 
 /**
- * Removes the full snapshot's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. etcd raises
- * the alarm again if needed. The alarm is kept if the real quota is unknown and the restore compacted nothing, because the database may
- * then still be too large.
+ * Removes the full snapshot's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. If the
+ * database is too large after all, etcd raises the alarm again. The alarm is kept if the cluster's real quota is unknown and the restore
+ * compacted nothing, because the database may then still be too large.
  */
 function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;

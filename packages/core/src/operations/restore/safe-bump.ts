@@ -155,8 +155,9 @@ function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
 }
 
 /**
- * Returns an upper bound on the revisions written in any one second. An object's name has only the time of its last revision, so its other
- * revisions may have come at any time since the previous object. Merging deltas removes such times, which can only raise the bound.
+ * Returns an upper bound on the number of revisions that were written in any one second. A backup's name gives only the time of its last
+ * revision. Its other revisions may have been written at any time since the previous backup. Merging deltas leaves fewer known times, which
+ * can only raise the bound.
  * @param points The known revisions and times of the timeline, sorted by revision.
  */
 function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {

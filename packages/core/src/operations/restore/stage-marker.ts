@@ -22,9 +22,7 @@ const HEARTBEAT_MS = 2_000;
  */
 const SILENCE_MS = 15_000;
 const POLLS = 30;
-/**
- * The last heartbeat of each restore that was found to be dead. Such a restore is checked again only if it has written a newer heartbeat.
- */
+/** The last heartbeat of each restore that was found to be dead. That restore is checked again only if it writes a newer heartbeat. */
 const deadHeartbeats = new Map<string, number>();
 
 /** The content of the marker file in a working directory. It identifies the owning process, and has the data that `Claim.note` added. */
@@ -125,7 +123,8 @@ export async function isAtWork(
   const { id, host, pid, processStart: start } = marker;
   if (pid === undefined) return false;
   const here = placeOfPids();
-  // Markers from older versions do not record the PID namespace (`place`). If the host name matches, assume the namespace of this process.
+  // Marker files from earlier etcd-ops releases do not record the PID namespace (`place`). If the marker has this host's name, assume the
+  // PID namespace of this process.
   const place = marker.place ?? (host === hostname() ? here : '');
   if (place === here && here !== '' && start !== undefined) return pid !== process.pid && processStart(pid) === start;
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));

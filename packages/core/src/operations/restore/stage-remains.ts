@@ -19,8 +19,8 @@ export async function remainsAt(
 ): Promise<Partial<StageMarker> | 'foreign' | undefined> {
   const entries = await namesIn(work);
   if (entries === undefined) return undefined;
-  // There is no marker. The directory may still belong to a restore that was killed before it wrote the marker, or after it removed the
-  // marker.
+  // The directory has no marker file naming its owner. It may still belong to a restore that was killed before writing the marker, or after
+  // removing it.
   const isOurs = entries !== 'no directory' && entries.every((name) => name.startsWith(MARKER) || OWN_NAME.test(name));
   if (!isOurs && !entries.includes(MARKER)) return 'foreign';
   const marker = await readMarker(work);
@@ -31,8 +31,8 @@ export async function remainsAt(
 }
 
 /**
- * Empties a working directory for its new owner. Each entry is renamed before it is deleted. If the previous process resumes, it therefore
- * finds its content either complete or missing, and cannot move a partial result to the final path.
+ * Empties the working directory of a restore that appears to be dead. Each entry is renamed before it is deleted. If the earlier restore
+ * resumes, its files are therefore either complete or missing, so it cannot move a partial result to the final path.
  */
 export async function clearRemains(work: string, kept: readonly string[]): Promise<void> {
   for (const name of await readdir(work)) {

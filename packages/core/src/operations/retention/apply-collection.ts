@@ -262,8 +262,8 @@ async function tidyMarks(
 }
 
 /**
- * Returns the expired holds, and the pins that have expired or were removed. The records must be freshly read, because a hold may have been
- * renewed while garbage collection was deleting objects.
+ * Returns the records that have stopped protecting backups: expired holds, and expired or removed pins. The records must be freshly read,
+ * because a hold may have been renewed while garbage collection was deleting objects.
  */
 function expiredRecords(
   records: RetentionRecords,

@@ -54,7 +54,10 @@ export interface Collection {
   stage: RemovalStage;
   /** What becomes unrestorable once the whole plan is executed. */
   losses: RetentionLosses;
-  /** The keys of the pins that this run removes, so that the next plan is made without them. */
+  /**
+   * The object keys of the pins (protections from deletion) that this garbage collection removes. The next retention plan is made without
+   * these pins.
+   */
   releasedPins: string[];
   /** The restorable range to record afterwards. By default, it is derived from the policy. */
   promise?: PromiseRecord;

@@ -21,8 +21,9 @@ export interface HoldPlanOptions {
 }
 
 /**
- * Protects the objects of a restore plan from garbage collection, with a hold in the store. Dispose the result after reading. If some of
- * the objects were marked for deletion after the inventory was read, this function plans the same revision with other objects.
+ * Protects the backups that a restore will read from garbage collection, by writing a hold record to the store. Dispose of the result after
+ * reading. Some of the backups may have been marked for deletion since the store was listed. In that case, this function plans a restore of
+ * the same revision from other backups.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function holdPlan(

@@ -11,7 +11,10 @@ import { FORK_PIN_AGE_MS_MIN } from './superseded-pins.ts';
 
 export interface LastStateOptions {
   cluster: string;
-  /** The number of the new timeline. The pin is placed on the last restorable state of the earlier timelines. */
+  /**
+   * The number of the new timeline (history of the cluster). The last restorable state before this timeline is pinned, which protects it
+   * from deletion.
+   */
   timeline: number;
   /** The start time of the new timeline. The pin's ID is derived from it, so that a repeated task creates the same pin. */
   beganMs: number;

@@ -158,8 +158,8 @@ function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revisio
 }
 
 /**
- * Returns the reference times for a plan. Ages are measured from the newest backup, so that no backup expires while no new ones arrive.
- * That time comes from the newest chain, which is always kept, so a later plan uses the same time.
+ * Returns the reference times for a retention plan. Ages are measured from the time of the newest backup, so that no backup expires while
+ * no new backups arrive. The newest backup is always kept, so planning again after the deletions uses the same time.
  */
 export function clockOf({ timelines }: Inventory, nowMs: number): RetentionClock {
   const { fulls = [], deltas = [] } = timelines.findLast((timeline) => timeline.fulls.length > 0) ?? {};

@@ -56,8 +56,8 @@ export function nextPromise(
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
     for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
-    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. Such a timeline overlaps the point-in-time window if
-    // the next timeline began inside the window.
+    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. To decide whether that timeline overlaps the
+    // point-in-time window, check whether the next timeline began inside the window.
     for (const { timeline, record } of inventory.timelines) {
       const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
       if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });

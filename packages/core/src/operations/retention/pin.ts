@@ -116,8 +116,9 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
 }
 
 /**
- * Ensures that no other active pin has the same name. If two pins are created concurrently, at least one process sees the other's pin. The
- * later pin is then removed, and the process that created the earlier pin waits until the later pin is gone.
+ * Ensures that no other active pin (a protected point in time) has the same name. If two processes create pins concurrently, at least one
+ * of them sees the other's pin. The pin that was created later is then removed. The process that created the earlier pin waits for this
+ * removal.
  * @throws EtcdOpsError USAGE
  */
 export async function requireFreeName(

@@ -135,8 +135,8 @@ function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): numb
 }
 
 /**
- * Returns the full snapshots that contain data from before the cutoff. A snapshot from etcd includes its free pages, so even a compacted
- * snapshot of the cutoff itself still contains recently deleted values.
+ * Returns the full snapshots that contain data from before the cutoff. A snapshot that was taken from etcd includes free pages, which can
+ * hold recently deleted values. So it contains older data even if it was compacted at exactly the cutoff revision.
  */
 function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
   const floor = floorOf(found, cutoff);

@@ -14,7 +14,10 @@ export interface RetentionClock {
   nowMs: number;
   /** The time from which the ages of backups are measured, which is the time of the newest backup. */
   agingMs: number;
-  /** The time that calendar rules treat as the present. It is `nowMs`, or one day after the newest backup if that is earlier. */
+  /**
+   * The time that the hourly, daily and other calendar rules treat as the present. It is the earlier of two times: `nowMs`, and one day
+   * after the newest backup.
+   */
   calendarMs: number;
 }
 

@@ -104,7 +104,10 @@ function beginOf(entry: Point | undefined, before: Point | undefined): number {
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);
 }
 
-/** Selects the first full snapshot of each span. The spans are aligned to the epoch, so that later runs select the same snapshots. */
+/**
+ * Selects the first full snapshot in each span (subdivision) of the point-in-time window. The spans are aligned to the Unix epoch, so that
+ * later runs select the same snapshots.
+ */
 function firstOfSpans(
   fulls: readonly FullEntry[],
   { from, startMs, spanMs }: { from: number; startMs: number; spanMs: number },

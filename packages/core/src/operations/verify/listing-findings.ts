@@ -7,8 +7,8 @@ import type { Finding } from './verify-report.ts';
 /** Returns the problems that `verify` can find from the listing and the manifests alone. `timeline` limits them to one timeline. */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
   const isMeant = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
-  // Find the newest timeline that has a full snapshot. An earlier timeline without one is normal: garbage collection deletes its full
-  // snapshots before its deltas, and keeps its timeline record.
+  // Find the newest timeline that has a full snapshot. It is normal for an earlier timeline to have no full snapshot. Garbage collection
+  // deletes a timeline's full snapshots before its deltas, and keeps the timeline's own record.
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
   const recorded = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
   const hasExpired = (found: TimelineInventory): boolean =>

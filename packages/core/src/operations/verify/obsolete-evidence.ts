@@ -82,7 +82,8 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
   const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
-  // Keep `facts` objects that are ahead of the backups. They may be stored before the deltas or the first full snapshot that they describe.
+  // Keep the `facts` objects (samples of a member's size and compact revision) that are newer than all backups. The backups that they
+  // describe may not have been uploaded yet.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
     timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));

@@ -141,7 +141,8 @@ async function rebuildAndCompare(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: CLUSTER,
     token: 'etcd-ops-proof',
-    // Older history is dropped, because no hash covers it, and a day of history may be many times the size of the database.
+    // Drop the history before this revision, because none of the compared hashes covers it. A day of history may be many times the size of
+    // the database.
     keepHistory: { kind: 'needed', from: Math.min(to, ...usable.map(({ compactRevision }) => compactRevision)) },
     target: targetOfVersion(full.manifest.etcdVersion) ?? '3.5',
     signal,

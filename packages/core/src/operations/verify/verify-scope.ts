@@ -143,8 +143,8 @@ function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): Cha
   const inside = timeline.fulls.filter(
     (other) => isOfCluster(other) && other.revision > full.revision && other.revision <= to,
   );
-  // If there are too many later snapshots, compare only the first and the last. The last one verifies the most, because it is compared with
-  // the whole chain before it.
+  // If there are too many later snapshots, compare only the oldest and the newest of them. The newest snapshot verifies the most, because
+  // it is compared with the whole chain before it.
   const fulls = inside.length <= FULLS_MAX ? inside : [inside[0]!, inside.at(-1)!];
   return { timeline, full, to, fulls };
 }

@@ -121,7 +121,7 @@ async function judgeHistory(history: History, evidence: Evidence): Promise<Forei
   if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
-  // An object that garbage collection has deleted is not a loss, whatever happened to it before.
+  // If garbage collection deleted the object, do not report it, even if something else changed it earlier.
   if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
   if (replacedAtMs !== undefined) {
     const wasGone = versionAt(versions, replacedAtMs - 1) === undefined;
@@ -153,8 +153,8 @@ function deletionTimes(versions: readonly ObjectVersion[]): number[] {
 async function findOverwriteTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   let contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (parsed.kind === 'full') {
-    // Earlier versions of a snapshot do not count as overwritten, because its upload may be retried until the manifest is written. The
-    // manifest describes the last attempt.
+    // A snapshot's upload may be retried until its manifest is written, and the manifest describes the last attempt. So the snapshot's
+    // versions from before the manifest do not count as overwritten.
     const committedMs = evidence.histories.get(manifestKey(key))?.versions[0]!.createdAtMs ?? Infinity;
     const committed = contents.findLast(({ createdAtMs }) => createdAtMs < committedMs);
     const isTied = contents.some(({ createdAtMs }) => createdAtMs === committedMs);

@@ -62,8 +62,8 @@ export interface ProtectedRange {
   /** The earliest lock expiry among the objects that these revisions need. It is absent if one of the objects can be deleted now. */
   untilMs?: number;
   /**
-   * The lock expiry of the newest object that these revisions need, if that is later than `untilMs`. Extending the other objects' locks
-   * would protect the revisions until this time.
+   * The time until which these revisions could be protected by extending the locks of their older objects. It is the lock expiry of the
+   * newest object that they need, and is set only if it is later than `untilMs`.
    */
   couldBeMs?: number;
 }

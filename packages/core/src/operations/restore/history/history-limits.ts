@@ -14,8 +14,8 @@ import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from '
 const GROWTH_MAX = 1.25;
 const SLACK_BYTES = 4_000_000;
 /**
- * The uncertainty of a recorded database size. The size is sampled after about every MiB of changes, so a database that was defragmented
- * just before a sample may have been this much smaller.
+ * The uncertainty of a recorded database size. The size is sampled after about every MiB of changes. If the database was defragmented just
+ * before a sample, it may have been this much smaller than the sample shows.
  */
 const SAMPLE_ERROR_BYTES = 2_000_000;
 /**
@@ -69,8 +69,8 @@ export interface HistoryLimits extends Quota {
    */
   lowestBy: KeptBy;
   /**
-   * The highest compact revision that the original cluster can have had, or Infinity if it is unknown. Later history is dropped only to fit
-   * the quota.
+   * The highest compact revision that the original cluster can have had, or Infinity if it is unknown. History after this revision is
+   * dropped only if the database would otherwise exceed the quota.
    */
   highest: Revision;
   /** The best known size of the original cluster's database file. */
@@ -105,8 +105,8 @@ export function roomOf({ quotaBytes = Infinity }: Quota): number {
 }
 
 /**
- * Derives the limits from the request and from what the backups recorded of the cluster. They depend on neither the clock nor the host, so
- * that members restored one by one get the same compaction.
+ * Computes the limits from the restore options and from the facts that the backups recorded about the cluster. The limits depend on neither
+ * the clock nor the host, so members that are restored separately get the same compact revision.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {

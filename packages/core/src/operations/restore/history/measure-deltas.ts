@@ -36,8 +36,8 @@ export class DeltaSizes {
   }
 
   /**
-   * Returns the exact size. It reads the rows of deltas that extend beyond the planned revisions, so the result does not depend on how the
-   * deltas were split or merged.
+   * Returns the exact size. If a delta extends beyond the revisions to restore, its rows are read, and only the needed rows are counted.
+   * The result therefore does not depend on how the deltas were split or merged.
    */
   async exactly(): Promise<number> {
     return await this.#sum(async (link) => {

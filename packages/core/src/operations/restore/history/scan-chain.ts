@@ -87,8 +87,8 @@ async function chooseInFull(
   const span = { after: limits.lowest, to: plan.revision };
   const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
-  // If the deltas are this large, the compact revision rarely lies inside the full snapshot. So a single pass (the survey) both measures
-  // the snapshot's rows and collects its keys.
+  // If the deltas are this large, the compact revision rarely lies within the full snapshot. So read the snapshot only once, to both
+  // measure its rows and collect its keys.
   if (deltaBytes > limits.clusterBytes / 2) {
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
