@@ -73,8 +73,9 @@ export async function readReceipts({
 }
 
 /**
- * Returns whether the off-site copy belongs to a different source store. The result is false for the `host` that made the most recent copy,
- * because that host may move its backups to a new store, or copy them back.
+ * Returns whether the off-site copy belongs to a different source store. The host that made the most recent copy may move its backups to a
+ * new store, or copy them back. So a source without a receipt (a record of a finished copy) is accepted from that host, unless the off-site
+ * copy was promoted.
  */
 export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
   if (received === undefined) return false;
