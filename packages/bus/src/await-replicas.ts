@@ -3,8 +3,8 @@ import type { Bus } from './connection.ts';
 import { retryRead } from './retry-read.ts';
 
 /**
- * How long new replicas may take to catch up. A healthy NATS cluster needs only seconds, because an event stream is nearly empty as long as
- * uploads succeed.
+ * How long the new replicas of a NATS stream may take to catch up. A healthy NATS cluster needs only seconds, because the stream of
+ * captured changes is nearly empty while uploads succeed.
  */
 const CATCH_UP_MS = 120_000;
 

@@ -124,7 +124,7 @@ export class Bus implements AsyncDisposable {
       .replaceAll(/(?<=^|,|\/\/)[^/,]*@/g, '');
   }
 
-  /** Number of disconnects so far. Compare it to detect a disconnect between two steps. */
+  /** Number of disconnects so far. Read this number before and after an operation to find out whether the connection broke in between. */
   get disconnects(): number {
     return this.#disconnects;
   }

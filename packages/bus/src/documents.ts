@@ -28,9 +28,9 @@ export type Change<T> =
 const IN_FLIGHT_PAUSE_MS = 10;
 
 /**
- * A listing fails if no entry arrives for this long. Without this timeout, the client would wait indefinitely for as many keys as the
- * server announced. The announced keys may never arrive: a server whose files were deleted still announces messages that it cannot read.
- * This was seen on nats-server 2.10 and 2.15 after two minutes, when the server's cache expires.
+ * Listing a bucket fails if no entry arrives for this long. The server announces how many keys it will send, and without this timeout the
+ * client would wait indefinitely for all of them. If the server's files were deleted, the server announces keys that it cannot read, and
+ * never sends them. This was seen on nats-server 2.10 and 2.15 after two minutes, when the server's cache expires.
  */
 const SILENCE_MS = 2_000;
 

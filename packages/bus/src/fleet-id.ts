@@ -24,8 +24,8 @@ export async function fleetId(bus: Bus): Promise<string> {
 
 /**
  * Returns the `fleetId`, and a number that increases with each change of a cluster's configuration. After a deliberate edit, the id is the
- * same and the number is higher. This distinguishes an edit from settings that come from another host, a new NATS or a disk that was rolled
- * back.
+ * same and the number is higher. Callers can therefore distinguish an edit from other causes of changed settings: a different host, a new
+ * NATS server, or a disk that was rolled back.
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
 export async function readSpecSource(bus: Bus): Promise<{ fleet: string; sequence: number }> {

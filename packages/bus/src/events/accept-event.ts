@@ -67,8 +67,8 @@ function acceptStart(expected: Expectation | undefined, event: EventHeaders): Ve
   if (timeline === expected.timeline && clusterId !== expected.clusterId) {
     return { verdict: 'skip', reason: 'foreign-cluster' };
   }
-  // A catch-up extracts the missed rows from a full snapshot. If the catch-up began at this reader's position, no rows are missing, and the
-  // history is contiguous.
+  // After a catch-up, the missed changes have been extracted from a full snapshot. If the extracted changes begin at this reader's
+  // position, the history has no gap.
   const known = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
   return { verdict: 'reset', contiguous: timeline === expected.timeline && known <= expected.revision, next };
 }

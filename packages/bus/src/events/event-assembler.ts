@@ -17,7 +17,7 @@ export type EventRead = EventMessage & {
   rows?: RowBlock;
   /** Frees the memory of a large row block at once. The rows must not be read afterwards. */
   free?: () => void;
-  /** For a start event: false if the rows between the known history and this event were never captured. */
+  /** Applies to a `start` event, which announces where capturing continues. False if some changes before that point were never captured. */
   contiguous: boolean;
 };
 
@@ -87,8 +87,8 @@ function rowsEvent(
     return { ...common, first: headers.first, last, rowBlock: rows.bytes, rows, digest, digestRows };
   }
   const clipped = rowsFrom(rows, keepFrom);
-  // All rows of this message are duplicates, so only its lease TTLs are kept. The digest is dropped, because it belongs to a revision that
-  // the reader already has.
+  // The reader already has every key change in this message, so keep only the lease TTLs. Drop the digest too, because it describes one of
+  // the duplicate revisions.
   if (last < keepFrom) {
     return {
       ...common,

@@ -14,13 +14,13 @@ export interface RowsEvent {
   leases: LeaseRecord[];
   /** Time at which the watcher received the last row, ms since the epoch. */
   observedMs: number;
-  /** RevisionDigest of the rows of `last`; null when unknown. */
+  /** The `RevisionDigest` of the key changes in revision `last`, or null if the digest is unknown. */
   digest: string | null;
   digestRows: number;
   /**
-   * The revision up to which lease TTLs are complete. If a row up to this revision refers to a lease, the TTL of that lease is in this
-   * message or an earlier one. The field is absent if that revision is unknown. A writer that resumes after this message asks etcd again
-   * for the TTLs of the leases in later rows.
+   * The revision up to which all lease TTLs have been captured. If a key was written with a lease at or before this revision, the lease's
+   * TTL is in this message or an earlier message. The field is absent if the revision is unknown. When capturing resumes after this
+   * message, etcd is asked again for the TTLs of the leases that later revisions use.
    */
   leasesAskedTo?: Revision;
 }

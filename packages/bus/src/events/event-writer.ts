@@ -93,9 +93,9 @@ export class EventWriter {
   }
 
   /**
-   * Opens a writer at the end of the history in the stream. `last` in the result gives the revision to resume from. If it is absent, the
-   * caller reads the recorded upload position, then the repository, and publishes a start event first. `TailState` describes `beginning`
-   * and `all`.
+   * Opens a writer that appends to the event stream. `last` in the result gives the etcd revision from which capturing resumes. If `last`
+   * is absent, the caller looks for that revision in the recorded upload position and then in the repository, and must publish a start
+   * event before any changes. See `TailState` for the fields `beginning` and `all`.
    * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
    */
   static async open(
@@ -176,9 +176,9 @@ export class EventWriter {
   }
 
   /**
-   * Overrides the position from which readers continue, which is normally derived from the end of the stream. An override is needed when
-   * revisions are missing before the last messages, because readers never accept those messages (see `connectStream`). Pass undefined if
-   * readers have no position yet.
+   * Sets the revision that readers of the stream expect next. Normally, the writer derives this position from the last messages in the
+   * stream. That is wrong if revisions are missing earlier in the stream, because readers never accept the messages after the missing
+   * revisions (see `connectStream`). Pass undefined if readers have no position yet.
    */
   writeFor(expected: Expectation | undefined): void {
     this.#expected = expected;

@@ -21,8 +21,8 @@ import { dispatchTask } from '../tasks/dispatch-task.ts';
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /**
- * The default timeout of a flush. It is longer than the default delta period, because a caller without permission to request a delta must
- * wait for the next scheduled one.
+ * The default time to wait until captured changes are uploaded. A caller without permission to request a delta must wait for the next
+ * scheduled delta, so this timeout is longer than the default interval between deltas.
  */
 const FLUSH_TIMEOUT_MS = 12_000;
 const POLL_PAUSE_MS = 50;
@@ -37,16 +37,16 @@ const LAG_MS_MAX = 10_000;
 
 export interface FlushOptions {
   /**
-   * A connection to the NATS account OPS. The `operator` role may not queue tasks, so it asks a restorer through this connection to queue
-   * the delta.
+   * A connection to the NATS account OPS. The NATS role `operator` has no permission to queue tasks. A caller with that role uses this
+   * connection to ask the restore service to queue the delta task.
    */
   ops?: Bus | undefined;
   /** The point in time that the caller needs. If the store already covers it, nothing is flushed. */
   upTo?: { kind: string; timeline?: number; revision?: number; timeMs?: number } | undefined;
   timeoutMs?: number | undefined;
   /**
-   * Set when the flush is part of a shutdown. The timeout is then exact. Otherwise it is extended while the process is starved of CPU, and
-   * in tests.
+   * Set this if the flush is part of a shutdown, so that the timeout is never extended. Without it, the timeout is extended in tests, and
+   * while the process is starved of CPU.
    */
   isStopping?: boolean;
   signal?: AbortSignal | undefined;
@@ -175,8 +175,8 @@ function whyUncaptured(capture: CaptureFacts): string | undefined {
 }
 
 /**
- * Describes the missing changes from the watcher's status. Restorers have no permission to read events, so only the watcher can report the
- * last revision in the stream.
+ * Describes the changes that are not yet uploaded, using the status that the watcher reported. The restore service has no permission to
+ * read the event stream, so it depends on the watcher for the last captured revision.
  */
 function describeCapture(capture: CaptureFacts, stream: StreamFacts): Partial<UnstoredChanges> {
   const { timeline, revision, seen, at } = capture;

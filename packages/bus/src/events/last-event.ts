@@ -7,14 +7,17 @@ import { StreamFollower, wholeEvents, type Beginning, type LastEvent } from './s
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 export interface TailState {
-  /** The stream's last sequence, which a writer uses for its sequence check. The last remaining message may have a lower sequence. */
+  /**
+   * The last sequence number that the stream has assigned. A writer publishes on condition that this number is unchanged. The newest
+   * message that is still in the stream may have a lower number.
+   */
   lastSequence: number;
   /** Size limit of the stream; -1 for none. */
   bytesMax: number;
   last?: LastEvent;
   /**
-   * The newest scanned start event that requires a new full snapshot. Such an event marks the first capture, a new timeline, or lost
-   * revisions.
+   * The newest start event in the scanned messages that requires a new full snapshot. A snapshot is required when capturing first begins,
+   * when a new history of revisions (a timeline) begins, and when revisions were lost.
    */
   beginning?: Beginning;
   /** The position after the last message that readers accept. */
@@ -30,15 +33,15 @@ export interface StreamHeaders {
 }
 
 /**
- * Number of newest messages that are scanned first. A stream has far fewer messages than this when all its changes are uploaded. More
- * messages are scanned only if no complete message is found.
+ * How many of the newest messages are scanned at first. More are scanned only if these contain no complete message. A stream has far fewer
+ * messages than this when all its changes are uploaded.
  */
 const SCANNED_MESSAGES_MAX = 1_024;
 const SCAN_GROWTH = 8;
 
 /**
- * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, it ignores a split
- * message whose last parts are missing, and all messages that follow missing revisions.
+ * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, this function ignores a
+ * split message whose last parts are missing. It also ignores all messages after a gap in the revisions.
  */
 export async function readTailState(
   bus: Bus,

@@ -21,9 +21,9 @@ export interface Skipped {
 }
 
 /**
- * Reassembles events that were split into several NATS messages (parts) to fit the server's size limit. An event counts only if all its
- * parts are consecutive. A writer that was superseded or disconnected leaves an unfinished group, and its successor writes the whole event
- * again.
+ * Reassembles events that were split into several NATS messages (parts) to fit the server's size limit. An event is accepted only if all
+ * its parts are consecutive. A writer that is replaced or disconnected may leave an event unfinished. The next writer then publishes the
+ * whole event again.
  */
 export class PartJoiner {
   readonly #trimmedBelow: number;
@@ -46,7 +46,8 @@ export class PartJoiner {
     try {
       headers = decodeHeaders(stored.headers);
     } catch (error) {
-      // Skipping a message of a newer version would lose its rows, so the stream is left to a reader that can decode the message.
+      // This message has a newer format. Skipping it would lose its key changes, so fail, and leave the stream to a newer version of
+      // etcd-ops.
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
       this.#group = undefined;
       const detail = error instanceof Error ? error.message : String(error);

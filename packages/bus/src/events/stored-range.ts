@@ -13,8 +13,8 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 const DIRECT_MESSAGES_MAX = 16;
 const DIRECT_IN_FLIGHT = 16;
 /**
- * The maximum size of a stream whose headers are read with one request per message. Such a request also returns the payload, which is
- * wasteful for a larger stream.
+ * In a stream up to this size, message headers are read with one request per message. Each request also returns the message's payload, so
+ * this method would be wasteful for a larger stream.
  */
 const DIRECT_HEADERS_STREAM_BYTES_MAX = 128 * 1024;
 /**

@@ -27,9 +27,9 @@ export interface KnownPoint {
 export interface StreamConnection {
   /** The first complete message that the stream still holds. */
   first?: EventHeaders;
-  /** The last message that a reader at the known position accepts, or undefined if it accepts none. */
+  /** The last message that a reader accepts if it starts at the `KnownPoint`. Undefined if the reader accepts no message. */
   last?: LastEvent;
-  /** That reader's position after the last message. It is undefined if no message is accepted and no position is known. */
+  /** The position of a reader that has read the whole stream. Undefined if the reader had no starting position and accepted no message. */
   expected?: Expectation;
   /** The part of the stream that was checked, so that the next check can skip it. It is set only if no message is missing. */
   seen?: SeenStream;
@@ -77,12 +77,13 @@ export async function connectStream(
   const stored = from > to ? none() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
   for await (const whole of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
     first ??= whole.headers;
-    // A reader without a position accepts only a start event, because rows would have no history to continue.
+    // A reader without a position accepts only a start event. Key changes alone are useless, because there is no earlier history to add
+    // them to.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
-    // A message whose first part was trimmed is normally harmless, because trimming keeps the last part of an uploaded message. But if the
-    // server has lost its newest messages, trimming can also delete the first part of a message that is not uploaded yet. That message is
-    // unreadable.
+    // Trimming keeps only the last part of an uploaded message, so a missing first part is normally harmless. But if NATS has lost its
+    // newest messages, trimming can also delete the first part of a message that is not uploaded yet. The changes in that message then
+    // cannot be read.
     const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
     if (!isUnreadable) reader.push(whole);
   }

@@ -9,7 +9,7 @@ export type LastEvent = EventHeaders & {
   sequence: number;
 };
 
-/** A start event that begins a history. The rows after it cannot be restored without a new full snapshot. */
+/** A start event after which captured changes cannot be restored until a new full snapshot is taken. */
 export type Beginning = EventHeaders & { cause: 'first' | 'fork' | 'gap' };
 
 /** Tracks a reader's position in an event stream: applies `acceptEvent` to each complete message, and remembers the last accepted one. */
@@ -17,9 +17,9 @@ export class StreamFollower {
   /** The position at which the next message must continue. */
   expected: Expectation | undefined;
   last: LastEvent | undefined;
-  /** The newest accepted start event that began a history. */
+  /** The newest accepted start event that requires a new full snapshot. */
   beginning: Beginning | undefined;
-  /** True while every rejected message has only repeated known rows. */
+  /** True as long as the only rejected messages were duplicates of changes that the reader already had. */
   isWhole = true;
 
   constructor(expected?: Expectation) {

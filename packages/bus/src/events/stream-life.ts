@@ -22,8 +22,8 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 /** The error codes for insufficient storage, which differ between a single server and a NATS cluster. */
 const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
 /**
- * Extra space that the stream of a removed cluster keeps when its size limit is lowered, for the events that a stopping watcher still
- * sends. NATS drops the oldest messages of a stream whose limit falls below its size.
+ * When a cluster is removed, the size limit of its event stream is lowered. This margin leaves space for the events that the watcher still
+ * sends while it stops. Without the margin, the stream could exceed the new limit, and NATS would drop its oldest messages.
  */
 const SPARE_BYTES = 64 * 1024 * 1024;
 
@@ -45,8 +45,8 @@ export async function withEventStream<T>(
     await ensureEventStream(bus, cluster, options);
   }
   const written = await writeSpec();
-  // Ensure the stream a second time. If this cluster was removed earlier, it counted as removed until the spec was written, so an uploader
-  // may just have deleted its stream.
+  // Create the stream again if it is missing. If this cluster is being added again after a removal, an uploader may have deleted the stream
+  // just before the new spec was written.
   await ensureEventStream(bus, cluster, options);
   return written;
 }

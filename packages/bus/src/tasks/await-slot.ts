@@ -24,7 +24,10 @@ export interface WaitOptions {
 
 /** The interval at which a waiting task is checked. A wait that is shorter than this is neither recorded nor logged. */
 const POLL_MS = 1_000;
-/** The record of a waiting task is renewed at this interval, so an older record means that its worker has died. */
+/**
+ * While a task waits, its worker refreshes the task's record at this interval. A record that is older than this means that the worker has
+ * died.
+ */
 export const WAIT_RECORD_MS = 30_000;
 /**
  * How long a user's request may wait for an unreachable store. The limit ensures that the request does not take effect long after the user
@@ -32,16 +35,18 @@ export const WAIT_RECORD_MS = 30_000;
  */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /**
- * How often a waiting task is offered to other instances. The interval grows with each delivery, and a worker offers at most ten tasks a
- * second.
+ * How often a worker offers a waiting task to other workers. The interval grows each time the queue delivers the task. A worker offers at
+ * most ten tasks a second.
  */
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 
 /**
  * Waits until this worker has a slot (capacity to run one more task), and keeps the task unacknowledged meanwhile. From time to time, the
- * function hands the task back to the queue if another worker is asking for tasks. The task's record says why the task waits, and marks
- * this delivery as `released`. Such a delivery does not count as an attempt, even if this worker dies.
- * @returns `returned` if the task was handed back to the queue, or the failure of a request that has waited too long for its store.
+ * function hands the task back to the queue if another worker is asking for tasks. The function records why the task is waiting, and marks
+ * this delivery of the task as `released`. A `released` delivery does not count against the task's limit of attempts, even if this worker
+ * dies.
+ * @returns `returned` if the task was handed back to the queue. Returns a failure if a user's request has waited too long for an
+ * unreachable backup store.
  */
 export async function awaitSlot(
   task: Task,
@@ -60,7 +65,7 @@ export async function awaitSlot(
       await delay(POLL_MS, undefined, { signal }).catch(() => {});
       if (cancel.aborted) return 'cancelled';
       const { obstacle } = claim;
-      // Stop waiting after a lost connection, because another worker may have the task by now, or NATS may have lost the task.
+      // Stop waiting if the NATS connection broke. Another worker may have received the task by now, or NATS may have lost the task.
       if (stop.aborted || bus.disconnects !== disconnects) break;
       if (obstacle === undefined) {
         if (recorded !== undefined) await records.endWaiting(task, now());
@@ -74,8 +79,8 @@ export async function awaitSlot(
         isFault !== recorded.isFault ||
         monotonicMs() - recorded.atMs >= WAIT_RECORD_MS
       ) {
-        // If this NATS call fails, the next iteration retries it. Returning the task to the queue without this record would count as a
-        // failed attempt.
+        // Record that the task is waiting. If this NATS call fails, the next iteration retries it. Without the record, handing the task
+        // back to the queue would count as a failed attempt.
         const since = await records
           .recordWaiting(task, obstacle, { isFirst: recorded === undefined, nowMs: now() })
           .catch(() => undefined);

@@ -14,14 +14,14 @@ export const CANCELLED_JOB: Failure = {
   facts: { by: 'request' },
 };
 
-/** Returns whether an entry of the task history belongs to a cancelled job, which does not count as a failure. */
+/** Returns whether an entry of the task history belongs to a cancelled job. A cancellation does not count as a failure. */
 export function isCancelledJob({ failure }: Pick<TaskResult, 'failure'>): boolean {
   return failure?.code === CANCELLED_JOB.code && failure.facts?.['by'] === 'request';
 }
 
 /**
- * Aborts its signal when a user cancels the job. It polls the state bucket, which workers may read with the NATS permissions of every
- * version.
+ * Provides a signal that is aborted when a user cancels the job. The class detects the cancellation by polling the NATS state bucket. Every
+ * version of etcd-ops gives workers permission to read that bucket.
  */
 export class CancelWatch implements Disposable {
   readonly #bus: Bus;

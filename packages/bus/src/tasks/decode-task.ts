@@ -6,7 +6,8 @@ import { nameSchema, taskBaseShape } from '../messages/tasks/task-base.ts';
 import { TASK_KINDS, type TaskAddress } from '../names.ts';
 
 /**
- * Decodes a task from the queue of one kind. An error is returned, not thrown, because the caller has to move the task to the dead letters.
+ * Decodes a message from the queue for the given kind of task. If decoding fails, the error is returned instead of thrown, because the
+ * caller has to move the task to the dead-letter stream.
  */
 export function decodeTask<K extends Task['kind']>(kind: K, text: string): TaskOf<K> | EtcdOpsError {
   try {
@@ -30,7 +31,7 @@ const addressSchema = z.object({
   destination: nameSchema.exactOptional(),
 });
 
-/** Reads the fields that every task version has; undefined when they cannot be read either. */
+/** Reads only the fields that all versions of the task format share. Returns undefined if even those fields cannot be read. */
 export function addressOfTask(text: string): TaskAddress | undefined {
   return addressSchema.safeParse(tryParseJson(text)).data;
 }

@@ -48,7 +48,10 @@ function defaultMessageId(task: Task): string {
   return `${task.kind}/${task.cluster}${destination}/${task.tick}`;
 }
 
-/** Detects that a task is already queued on this subject. It matches the error text, because a full queue has the same error code. */
+/**
+ * Returns whether NATS refused a task because another task is already queued on the same subject. The function checks the error text,
+ * because NATS uses the same error code for a full queue.
+ */
 function isSubjectOccupied(error: unknown): boolean {
   return isApiError(error, API_ERROR.storeFailed) && /per subject/.test(apiErrorText(error));
 }

@@ -42,7 +42,7 @@ export async function ensureReader(bus: Bus, options: ReaderOptions): Promise<vo
       max_deliver: -1,
     });
   } catch (error) {
-    // Another version of etcd-ops created the consumer with other limits. That consumer works too.
+    // Another version of etcd-ops has already created the consumer, with different limits. The existing consumer can be used as it is.
     if (isApiError(error, API_ERROR.consumerExists)) return;
     throw toBusError(error, `Preparing the consumer ${durable} of ${stream}`);
   }

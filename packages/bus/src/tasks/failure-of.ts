@@ -26,7 +26,10 @@ export function failureOf(thrown: unknown): Failure {
   return { code: 'INTERNAL', message: `Unexpected ${name}${also}; the log of the worker has the details.` };
 }
 
-/** Truncates long texts and drops numbers that are not finite. JSON would turn those into null, which makes the whole record unreadable. */
+/**
+ * Truncates long texts, and drops NaN and infinite numbers. JSON would encode those numbers as null, and the whole record would then be
+ * unreadable.
+ */
 function sendable(facts: FailureFacts): Record<string, string | number> {
   const sent: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(facts)) {

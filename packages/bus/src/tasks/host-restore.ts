@@ -4,7 +4,7 @@ import type { PlanAnswer, PlanRequest } from '../messages/api/plan-api.ts';
 import { isPoolServed } from './served-pools.ts';
 import type { RestoreChanges } from '../messages/restore-changes.ts';
 
-/** The restorer on the host of one member, and the directory that it creates there. */
+/** Identifies the restore service on the host of one etcd member, and the directory that the service creates on that host. */
 export interface HostRestore {
   member: string;
   /** The worker pool that routes the task to the restorer on that host. */
@@ -16,7 +16,8 @@ const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
 /**
- * Returns the pools that no restorer serves. It checks repeatedly, because a restorer cannot be detected between two of its pull requests.
+ * Returns the worker pools in which no restore service is running. The check is repeated, because a service is briefly undetectable between
+ * two of its pull requests to NATS.
  */
 export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): Promise<string[]> {
   let missing = [...pools];

@@ -4,8 +4,8 @@ import { taskSchema, type Task, type TaskOf } from '../messages/tasks/task.ts';
 import { ANY_POOL, laneFilter, taskFilter, TASKS_STREAM, taskSubject, type TaskAddress } from '../names.ts';
 
 /**
- * Returns the waiting or running task that has the given subject in the queue. The queue holds one task per subject, so the result may be a
- * different task of the same kind and cluster.
+ * Returns the waiting or running task that occupies the given task's NATS subject. The queue holds only one task per subject, so the result
+ * may be a different task of the same kind for the same cluster.
  */
 export async function queuedTask(bus: Bus, address: TaskAddress): Promise<Task | undefined> {
   return await readTask(bus, taskSubject(address), address.id);

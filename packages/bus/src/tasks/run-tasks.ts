@@ -18,20 +18,23 @@ import { TaskSlots, type SlotOptions } from './task-slots.ts';
 export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, TaskNeeds<K> {
   kind: K;
   /**
-   * How quickly the worker pulls tasks. By default, the worker stops pulling while `concurrencyMax` of its tasks have been running for less
-   * than a second.
+   * Limits how quickly the worker pulls tasks from the queue. By default, only tasks that started within the last second are counted, and
+   * the worker stops pulling while `concurrencyMax` of them are running.
    */
   intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;
-  /** Finds the result of an earlier attempt that was never reported. It is needed for work that cannot be done twice, such as a restore. */
+  /**
+   * Finds the result of an earlier attempt whose worker did the work but never reported it. Provide this function for work that cannot be
+   * done twice, such as a restore.
+   */
   findUnreported?: FindUnreported<K>;
   /**
-   * Aborting this signal stops the worker from pulling tasks. Running tasks get `drainTimeoutMs` to finish, and the others are returned to
-   * the queue.
+   * Aborting this signal stops the worker from pulling tasks. Running tasks get `drainTimeoutMs` to finish. All other tasks that the worker
+   * has received are returned to the queue.
    */
   signal: AbortSignal;
-  /** The pool to serve. The default is `any`, which has the tasks that may run on any host. */
+  /** The worker pool whose tasks this worker runs. The default pool, `any`, holds the tasks that may run on any host. */
   pool?: string;
   /** Maximum number of attempts, by default 5. An error that a retry cannot fix fails the task immediately. */
   attemptsMax?: AttemptsMax;
@@ -61,8 +64,8 @@ const ABORT_GRACE_MS = 2_000;
 const PULL_EXPIRES_MS = 30_000;
 const TROUBLE_PAUSE_MS = 500;
 /**
- * How often a worker checks its NATS consumer if the queue is never empty. Otherwise the consumer is checked when the queue appears to be
- * empty.
+ * A worker checks the health of its NATS consumer whenever the queue appears to be empty. If the queue is never empty, the worker checks at
+ * this interval instead.
  */
 const POLL_PERIOD_MS = 60_000;
 
@@ -91,7 +94,7 @@ class TaskLoop<K extends Task['kind']> {
   readonly #received = new Map<TaskDelivery, Promise<void>>();
   readonly #onEvent: (event: TaskEvent) => void;
   #consumer: Promise<string> | undefined;
-  /** The connection's `disconnects` count and the time at the last check of the consumer. */
+  /** When the consumer was last checked, and the connection's `disconnects` count at that time. */
   #ensuredAt = { disconnects: -1, ms: 0 };
 
   constructor(bus: Bus, options: RunTasksOptions<K>) {
@@ -158,8 +161,8 @@ class TaskLoop<K extends Task['kind']> {
     if (await endsWithin(work, this.#options.drainTimeoutMs ?? DRAIN_TIMEOUT_MS)) return;
     this.#abort.abort(this.#signal.reason);
     if (await endsWithin(work, ABORT_GRACE_MS)) return;
-    // Return the remaining tasks to the queue, although their handlers have ignored the abort signal. Another worker may safely start such
-    // a task, because handlers are idempotent.
+    // The handlers of the remaining tasks have ignored the abort signal. Return those tasks to the queue anyway. Handlers are idempotent,
+    // so another worker can safely start the tasks again.
     await Promise.all([...this.#received.keys()].map((delivery) => this.#runner.release(delivery)));
   }
 

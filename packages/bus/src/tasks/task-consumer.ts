@@ -22,8 +22,9 @@ const ACK_PENDING_MAX = 10_000;
 const TRIES_MAX = 5;
 
 /**
- * Creates or adjusts the durable consumer of a kind and pool; returns its name. A consumer that has lost track of tasks is recreated and
- * delivers the whole queue. Running tasks are then run twice, which handlers tolerate.
+ * Creates or updates the durable NATS consumer for one kind of task and one worker pool, and returns the consumer's name. If the consumer
+ * has lost track of tasks, it is recreated, and then delivers the whole queue again. Tasks that are already running are then run a second
+ * time, which handlers tolerate.
  */
 export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions): Promise<string> {
   const durable = taskDurable(options.kind, options.pool);
@@ -67,9 +68,9 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
 }
 
 /**
- * Purges the unreadable tasks, or reports them if this role has no permission to purge. The roles of individual services may not purge the
- * queue, because the queue also holds the tasks of other services, and a service has no permission to queue those tasks again. A recreated
- * consumer still delivers all readable tasks. Only the subjects of the unreadable tasks stay blocked.
+ * Purges the unreadable tasks, or reports them if this service's NATS role has no permission to purge. The queue holds the tasks of all
+ * services. A single service is not allowed to purge the queue, because it could not queue the other services' tasks again. Even without a
+ * purge, a recreated consumer delivers all readable tasks. Only the subjects of the unreadable tasks stay blocked.
  */
 async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
   try {

@@ -12,7 +12,10 @@ export class TaskDelivery {
   readonly #message: Msg;
   /** Sequence in the work queue. */
   readonly sequence: number;
-  /** Number of deliveries, 1 for the first. A lower bound: the count decreases when a standalone server is killed. */
+  /**
+   * How often the task has been delivered, starting at 1. The true number may be higher, because the count decreases when a standalone NATS
+   * server is killed.
+   */
   readonly deliveries: number;
   #settled = false;
 

@@ -14,11 +14,14 @@ export type TaskEvent =
   | { type: 'already-done'; task: Task }
   | { type: 'failed'; task: Task; attempt: number; failure: Failure; error: unknown; retryInMs: number }
   | { type: 'dead'; subject: string; attempts: number; failure: Failure }
-  /** The task was redelivered although its first worker is still running it, because that worker has lost its connection to NATS. */
+  /**
+   * This worker did not run a redelivered task, because the original worker is still running it. The original worker has only lost its
+   * connection to NATS.
+   */
   | { type: 'left'; task: Task }
   /** The task was returned to the queue because this worker is stopping, another worker was faster, or the task's store is unreachable. */
   | { type: 'released'; subject: string }
-  /** A NATS error outside the work itself; the task is redelivered. */
+  /** A NATS operation failed outside the task's handler. The queue will deliver the task again. */
   | { type: 'bus-failed'; subject?: string; error: EtcdOpsError }
   /** A newer version of etcd-ops wrote the task, so it is left to a worker of that version. */
   | { type: 'newer'; subject: string; error: EtcdOpsError }

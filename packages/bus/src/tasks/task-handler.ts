@@ -23,13 +23,15 @@ export interface TaskOutcome {
   /** False when there was nothing to do: such a task adds no entry to the task history. */
   changed?: boolean;
   /**
-   * The time at which the work was done, if it had already been done before this run. The task records then use this time, so that the work
-   * does not look more recent than it is.
+   * If the handler finds that the work was already done, this is the time at which it was done. This time is recorded instead of the
+   * current time, so that the work does not look more recent than it is.
    */
   doneAtMs?: number;
 }
 
-/** The function that does the work of a task. If it returns nothing, the task history records a change without details. */
+/**
+ * The function that does the work of a task. If it returns nothing, the task still gets an entry in the task history, but without details.
+ */
 export type TaskHandler<K extends Task['kind']> = (
   task: TaskOf<K>,
   context: TaskContext,

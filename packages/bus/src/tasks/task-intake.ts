@@ -9,15 +9,16 @@ export interface IntakeOptions {
 }
 
 /**
- * The weight with which CPU time counts towards `patienceMs`. It is below 1, because a task in a busy process is probably just waiting for
- * the CPU, and is not really slow.
+ * The fraction of CPU time that counts towards `patienceMs`, the time after which a task is considered slow. The fraction is below 1,
+ * because a task in a busy process is probably just waiting for the CPU.
  */
 const CPU_WEIGHT = 1 / 3;
 const POLL_MS = 50;
 
 /**
- * The clock for `patienceMs`: the event loop's idle time, plus a share of the CPU time. The clock does not advance while the process is
- * starved of CPU, so no further tasks are pulled then. More tasks would only delay each other until their requests time out.
+ * Returns the elapsed time that is compared with `patienceMs`: the event loop's idle time, plus a fraction of the CPU time. This clock
+ * stops while the process is starved of CPU, so that the worker pulls no further tasks. Additional tasks would only delay each other until
+ * their requests time out.
  */
 function availableMs(): number {
   const { user, system } = process.cpuUsage();
@@ -25,8 +26,9 @@ function availableMs(): number {
 }
 
 /**
- * Limits how quickly a worker pulls from the queue, so that a busy worker leaves tasks to other instances. `whenOpen` blocks while `tasks`
- * recent tasks are unfinished. A task stops counting after `patienceMs`, so that slow tasks do not block those behind them.
+ * Limits how quickly a worker pulls from the queue, so that a busy worker leaves tasks to other workers. `whenOpen` blocks while the number
+ * of unfinished tasks is at the limit `tasks`. A task counts towards that limit only for its first `patienceMs`, so that slow tasks do not
+ * block the rest of the queue.
  */
 export class TaskIntake {
   readonly #options: IntakeOptions;

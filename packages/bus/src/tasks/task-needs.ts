@@ -13,10 +13,14 @@ export interface TaskNeeds<K extends Task['kind']> {
   storeOf?: (task: TaskOf<K>) => string | undefined;
   /** Returns what prevents the task from running. It is called often while a task waits, so it MUST NOT make network requests. */
   obstacleOf?: (task: TaskOf<K>) => Obstacle | undefined;
-  /** Whether the error was caused by an outage of the task's store. Such an attempt does not count. */
+  /**
+   * Returns whether the error was caused by an outage of the task's backup store. If so, the failed attempt does not count against the
+   * task's limit of attempts.
+   */
   confirmOutage?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
   /**
-   * Returns whether to leave the task to another worker, whose machine has files that are missing here. It MUST NOT make network requests.
+   * Returns whether to leave the task to another worker, because the task needs files that are on that worker's machine and not on this
+   * one. The function MUST NOT make network requests.
    */
   isForOthers?: (task: TaskOf<K>) => boolean;
   /** Returns whether another worker should try the task after this error. The failed attempt is then not counted. */

@@ -16,8 +16,9 @@ export type AttemptState = Omit<Attempt, 'version' | 'taskId' | 'updatedAt'>;
 const CAS_TRIES_MAX = 8;
 
 /**
- * Keeps the records of tasks outside the queue: attempts, the last finished task of each kind, the history, and dead letters. `released`
- * counts deliveries that were not attempts, such as those that only waited. A `tick` is the scheduled time of a task.
+ * Maintains the records that are stored outside the task queue: the attempts at each task, the last finished task of each kind, the task
+ * history, and dead letters. The field `released` counts the deliveries of a task that were not attempts, for example because the task only
+ * waited. A `tick` is the scheduled time of a task.
  */
 export class TaskRecords {
   readonly #bus: Bus;
@@ -37,8 +38,8 @@ export class TaskRecords {
   }
 
   /**
-   * Works like `attemptsAt`, but also deletes a leftover record of an earlier task. Such a record remains if NATS lost the earlier task, or
-   * its worker died. Otherwise `status` would show the failure of that task indefinitely.
+   * Works like `attemptsAt`, but also deletes a leftover record of an earlier task. A record is left over if NATS lost the earlier task, or
+   * if that task's worker died. If the record were kept, `status` would show the earlier task's failure indefinitely.
    */
   async takeOverAttempts(task: TaskAddress): Promise<Attempt | undefined> {
     const found = await readable(this.#attempts.get(attemptKey(task)));
@@ -73,15 +74,15 @@ export class TaskRecords {
     return last?.ok === false ? (last.failingSince ?? last.finishedAt) : undefined;
   }
 
-  /** Counts a delivery that was not an attempt. */
+  /** Records that the queue delivered the task, but that this delivery does not count as an attempt to run it. */
   async countReleased(task: TaskAddress, nowMs: number): Promise<void> {
     const latest = (await this.attemptsAt(task)) ?? { attempts: 0, released: 0 };
     await this.recordAttempt(task, { ...latest, released: latest.released + 1 }, nowMs);
   }
 
   /**
-   * Records that the task is waiting, and returns since when it has waited for this reason. The first call for a delivery counts that
-   * delivery as released.
+   * Records that the task is waiting, and returns the time at which it began to wait for this reason. The first call after each delivery of
+   * the task also increments `released`, so that the delivery does not count as an attempt.
    */
   async recordWaiting(
     task: TaskAddress,
@@ -139,8 +140,8 @@ export class TaskRecords {
 
   async recordResult(result: TaskResult, task: Task): Promise<void> {
     const body = JSON.stringify(taskResultSchema.parse(result));
-    // The message id includes the kind and cluster. Tasks of one tick have the same id in all clusters, and the server drops a duplicate
-    // message id regardless of its subject.
+    // Include the task's kind and cluster in the message id. Tasks that are scheduled for the same time have the same task id in all
+    // clusters, and NATS drops a message with a duplicate id even if its subject differs.
     const msgID = `${task.kind}/${task.cluster}/${task.id}/${result.ok ? 'done' : 'dead'}`;
     await this.#publish(doneSubject(task.kind, task.cluster), body, msgID);
   }
@@ -162,8 +163,8 @@ export class TaskRecords {
 }
 
 /**
- * Removes the waiting state from a record. If no attempt has failed, the recorded failure only describes the outage that the task waited
- * for, so it is removed too.
+ * Removes the waiting state from a task's record. If no attempt has failed, the record's failure is removed too, because it only describes
+ * the outage that made the task wait.
  */
 export function withoutWaiting(record: AttemptState | undefined): AttemptState {
   const { attempts: count = 0, released = 0, failure } = record ?? {};
@@ -171,9 +172,9 @@ export function withoutWaiting(record: AttemptState | undefined): AttemptState {
 }
 
 /**
- * Returns whether the record of the last finished task shows that this task is already done. The queue may redeliver finished tasks, and
- * after a server crash even acknowledged tasks. A recorded tick in the future is ignored, because it was written before the clock was set
- * back.
+ * Returns whether the record of the last finished task shows that this task is already done. The queue may redeliver finished tasks. After
+ * a NATS server crash, it may even redeliver acknowledged tasks. If the recorded scheduled time is in the future, it is ignored, because
+ * the clock must have been set back since it was written.
  */
 export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: number): boolean {
   if (last === undefined) return false;

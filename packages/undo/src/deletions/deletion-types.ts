@@ -28,7 +28,7 @@ export interface DeletionScope {
   encryption?: EncryptionConfig | undefined;
 }
 
-/** A row of the history. It is valid only during the callback that receives it. */
+/** One put or deletion of a key in the backups. The object is valid only during the callback that receives it. */
 export interface HistoryRow {
   revision: Revision;
   key: string;
@@ -45,7 +45,8 @@ export interface HistorySegment {
   /** Visits the rows of these revisions, oldest first. */
   changes(range: KeyRange, visit: VisitRow): Promise<void>;
   /**
-   * Works like `changes`, but first visits earlier rows. For each of `keys` that existed at `after`, these include at least its last row.
+   * Works like `changes`, but first visits rows at or before the revision `after`. If a key in `keys` existed at that revision, these
+   * earlier rows include at least the write that gave the key its value at that revision.
    */
   lives(range: KeyRange, keys: ReadonlySet<string>, visit: VisitRow): Promise<void>;
 }
@@ -54,8 +55,8 @@ export interface HistorySegment {
 export interface Removal {
   key: string;
   /**
-   * The revision at which the removal began. That is the write that set the object's deletionTimestamp or Helm's status `uninstalling`, or
-   * else the tombstone.
+   * The revision at which the removal began. If a write set the object's deletionTimestamp or Helm's status `uninstalling`, this is the
+   * revision of that write. Otherwise, it is the revision of the tombstone.
    */
   began: Revision;
   /** The revision of the tombstone, or undefined if the object is still waiting for finalizers. */
@@ -77,13 +78,13 @@ export interface RemovedObject {
   /** The Helm release that the object belongs to or is a record of, as `<namespace>/<name>`. */
   release?: string | undefined;
   /**
-   * Whether the object may have been removed by `helm uninstall` of any release. That is so for a hook or an encrypted object, whose
-   * release is unknown.
+   * True if the object's Helm release is unknown, as for a hook or an encrypted object. In that case, a `helm uninstall` of any release may
+   * have removed the object.
    */
   fitsAnyRelease?: boolean | undefined;
 }
 
-/** The time by which a revision had been reached. */
+/** A time at which etcd had already written a given revision. */
 export interface RevisionTime {
   ms: number;
   /** Whether `ms` is close to the time of the write. If false, the write may have happened much earlier. */
@@ -101,7 +102,7 @@ export interface RevisionTime {
  */
 export const DELETION_KINDS = ['transaction', 'series', 'lease', 'object'] as const;
 
-/** The keys of one target that a single command deleted. */
+/** The keys that a single command deleted within one target. A target is a key, prefix, object or namespace that the user selected. */
 export interface Deletion {
   kind: (typeof DELETION_KINDS)[number];
   /** The last revision before the deletion began. */
@@ -131,7 +132,7 @@ export interface DeletedKey {
   revision: Revision;
 }
 
-/** The deletions of one target. */
+/** The deletions found for one key, prefix, object or namespace that the user selected. */
 export interface TargetDeletions {
   newest: Deletion;
   /** Some of the deletions before the newest one, newest first. */

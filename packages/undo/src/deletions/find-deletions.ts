@@ -14,7 +14,7 @@ import { hiddenDependents } from './hidden-dependents.ts';
 import { readRemovals } from './read-removals.ts';
 import { isReleaseRecord, RemovalCauses } from './removal-causes.ts';
 
-/** How many deletions before the newest one are returned for each target. */
+/** How many earlier deletions are returned, besides the newest deletion, for each selected key, prefix, object or namespace. */
 const EARLIER_MAX = 3;
 /** Maximum number of leases to check, because each check is a request to the live cluster. */
 const LEASE_CHECKS_MAX = 200;
@@ -80,8 +80,8 @@ export async function findDeletions(
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
-    // Read one more segment, because the deletion may have begun there. That is unnecessary if an earlier, separate deletion has already
-    // been found.
+    // The deletion may have begun in the preceding range of revisions (segment), so read that segment too. Skip it if the search has
+    // already found a separate, earlier deletion.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
     if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
@@ -109,15 +109,15 @@ interface TargetSearch extends TargetDeletions {
   /** Whether all removals so far were caused by leases or controllers. */
   isRoutine: boolean;
   /**
-   * The key of the object whose deletion is the root cause. It is also searched for in older segments, because its deletionTimestamp may
-   * have been set there.
+   * The key of the object whose deletion caused the other removals. The search also looks for this key in earlier revisions, because the
+   * object's deletionTimestamp may have been set earlier.
    */
   openCause: string | undefined;
 }
 
 /**
- * Groups the removals by target, and finds the deletions of each target. A removal that belongs to no target may be a dependent of a
- * selected object.
+ * Groups the removed keys by target (a key, prefix, object or namespace that the user selected), and finds the deletions of each target. A
+ * removed key outside all targets may still be a dependent of a selected object.
  */
 async function groupByTarget(removals: readonly Removal[], grouping: Grouping): Promise<Map<string, TargetSearch>> {
   const { targetOf, registryPrefixes } = grouping.scope;
@@ -147,7 +147,10 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
   return found;
 }
 
-/** Joins the batches of one target, given newest first, into its newest deletion and a few earlier ones. */
+/**
+ * Combines batches of removed keys into deletions, and returns the newest deletion and a few earlier deletions. The batches must belong to
+ * one selected target, and be sorted newest first.
+ */
 async function buildDeletions(
   all: readonly DeletionBatch[],
   { scope, timeOf, isLeaseLive }: Grouping,
@@ -182,7 +185,7 @@ function between(batches: readonly DeletionBatch[], after: Revision, before: Rev
   return batches.filter(({ revision }) => after < revision && revision < before);
 }
 
-/** Caches the check of each lease. A lease that is not checked counts as expired. */
+/** Wraps `isLeaseLive` so that each lease is checked at most once. A lease that is not checked is treated as expired. */
 function cacheLeaseChecks(isLeaseLive: FindOptions['isLeaseLive']): Grouping['isLeaseLive'] {
   const known = new Map<bigint, boolean>();
   return async (lease) => {

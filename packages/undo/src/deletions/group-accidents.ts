@@ -5,9 +5,14 @@ import { isCleanedUp } from './read-removals.ts';
 import { isReleaseRecord } from './removal-causes.ts';
 import { closeMs } from './revision-times.ts';
 
-/** Two deletions belong to the same accident if the later one begins within this time after the earlier one ends. */
+/**
+ * An accident is a series of deletions that are undone together. It continues while the pause between two deletions is within this limit.
+ */
 export const ACCIDENT_GAP_MS = 10_000;
-/** Maximum duration of an accident, so that continuous deletions in a cluster are not grouped into one accident that lasts all day. */
+/**
+ * Maximum duration of an accident (a series of deletions that are undone together). Without this limit, continuous deletions in a cluster
+ * could form one accident that lasts all day.
+ */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
 /** The maximum time between two deletions for them to be attributed to the same work queue. */
 const QUEUE_GAP_MS = 60_000;
@@ -35,7 +40,7 @@ export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentPa
   return accidents;
 }
 
-/** Returns the accident that one of the deletions is a part of. */
+/** Returns the accident (a series of deletions in quick succession) that includes the deletion `part`. */
 export function accidentAround(part: ListedDeletion, deletions: readonly ListedDeletion[]): AccidentParts {
   const chain = chainsOf(deletions, part).find((one) => one.includes(part)) ?? [];
   const [first = part, ...rest] = chain.filter((one) => isWithinReach(part, one));
@@ -49,7 +54,8 @@ export function scopeOfDeletion({ removals }: ListedDeletion): string {
 }
 
 /**
- * Merges the parts of an accident into one deletion that begins with the first part. If a key was removed twice, the later removal counts.
+ * Merges a series of deletions into a single deletion, which begins when the earliest of them began. If a key was removed twice, the later
+ * removal is used.
  */
 export function joinParts(parts: AccidentParts): ListedDeletion {
   const [first] = parts;
@@ -109,8 +115,8 @@ function isHousekeeping({ removals }: ListedDeletion): boolean {
 }
 
 /**
- * Returns the deletions made by programs that keep creating and deleting plain keys, such as tasks and locks. They are recognised by three
- * deletions in a row, each of which removed keys that were created after the previous deletion.
+ * Returns the deletions made by programs that keep creating and deleting non-Kubernetes keys, such as tasks and locks. The sign of this
+ * activity is three consecutive deletions, where each deletion removes keys that were created after the deletion before it.
  */
 function consumedFromQueues(deletions: readonly ListedDeletion[]): Set<ListedDeletion> {
   const consumed = new Set<ListedDeletion>();

@@ -14,7 +14,9 @@ export interface CausedRemoval {
   root: Removal;
 }
 
-/** The removals whose root causes began in one revision. */
+/**
+ * A batch of removed keys. The deletions that caused these removals, such as the deletion of a namespace, all began in the same revision.
+ */
 export interface DeletionBatch {
   revision: Revision;
   removals: CausedRemoval[];
@@ -68,7 +70,7 @@ export class DeletionBuilder {
     return this.#batches.at(-1)!;
   }
 
-  /** Adds the preceding batch if the same command made it, and returns whether it did. */
+  /** Adds the batch `earlier` to this deletion if the same command removed the keys of both. Returns whether the batch was added. */
   async tryPrepend(earlier: DeletionBatch): Promise<boolean> {
     if (!this.#mayPrepend(earlier)) return false;
     const laterTime = await this.#timeOf(this.first.revision);
@@ -76,8 +78,8 @@ export class DeletionBuilder {
   }
 
   /**
-   * The synchronous form of `tryPrepend`, for times that are in memory. It is faster for work queues, in which every deleted key is a
-   * separate batch.
+   * The synchronous form of `tryPrepend`, for use when the timestamps of the revisions are already in memory. This form is faster for work
+   * queues, in which every deleted key is a separate batch.
    */
   tryPrependSync(earlier: DeletionBatch, times: ReadonlyMap<Revision, RevisionTime>): boolean {
     return (
@@ -124,8 +126,8 @@ export class DeletionBuilder {
   }
 
   /**
-   * Returns whether an earlier batch can belong to the same command. One command removes only keys that existed when it began, and each key
-   * only once.
+   * Returns whether the command that made this deletion could also have removed an earlier batch of keys. A command can remove only keys
+   * that existed when the command began, and cannot remove a key twice.
    */
   #mayPrepend({ revision, removals }: DeletionBatch): boolean {
     return this.#lastCreated <= revision && !removals.some(({ removal }) => this.#keys.has(removal.key));
@@ -161,7 +163,10 @@ export class DeletionBuilder {
   }
 }
 
-/** Returns whether two revisions are close enough to be one deletion, or undefined if their recorded times are too coarse. */
+/**
+ * Returns whether two revisions were written close enough in time to belong to one deletion. Returns undefined if their recorded times are
+ * too imprecise to decide.
+ */
 function isCloseInTime(earlier: RevisionTime | undefined, later: RevisionTime | undefined): boolean | undefined {
   if (later === undefined || earlier === undefined) return undefined;
   if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;

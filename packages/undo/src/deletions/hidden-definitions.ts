@@ -33,8 +33,8 @@ export class HiddenDefinitions {
   }
 
   /**
-   * Sets the start of each encrypted CRD's removal to the write that set its deletionTimestamp. Returns the keys of CRDs for which that
-   * write may be in an older segment.
+   * Finds the write that set the deletionTimestamp of each encrypted CRD, and records that write as the start of the CRD's removal. Returns
+   * the keys of the CRDs whose deletionTimestamp may have been set before the revisions that were read so far.
    */
   async reveal(removals: Iterable<Removal>, timeOf: TimeOf): Promise<string[]> {
     const open: string[] = [];

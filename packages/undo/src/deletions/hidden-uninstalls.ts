@@ -21,7 +21,7 @@ interface UninstallContext {
 export interface HiddenUninstalls {
   /** The release records, each with its last revision before Helm set the status `uninstalling`. */
   older: DeletedKey[];
-  /** The records for which every known version may have the status `uninstalling`. */
+  /** The Helm release records that may have no usable version, because all their known versions may have the status `uninstalling`. */
   doubtful: string[];
 }
 
@@ -54,9 +54,9 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
 }
 
 /**
- * Finds the last version of a release record before Helm set the status `uninstalling`. All writes that lead up to the deletion without a
- * pause are assumed to have that status. The write before them is returned, unless Helm may have been waiting for a hook during the pause
- * after it.
+ * Finds the last version of a Helm release record before Helm set the status `uninstalling`. The function goes backwards from the deletion
+ * until it finds a pause between writes. It assumes that the writes after the pause have that status, and returns the write just before the
+ * pause. That write is not used if Helm may have been waiting for a hook during the pause.
  */
 async function findUnmarkedRevision(
   record: SavedObject,
@@ -78,15 +78,16 @@ async function findUnmarkedRevision(
     }
     if (pauseMs !== undefined && pauseMs > UNINSTALL_MS_MAX) return put.modRevision;
     if (await mayHaveHookAfter(put, record, context)) return undefined;
-    // If no write marked the record just before its deletion, the deletion may be only the last step of a long `helm uninstall --wait`.
+    // If Helm did not set the status `uninstalling` just before it deleted the record, Helm may have set that status much earlier, at the
+    // start of a long `helm uninstall --wait`.
     return marks > 0 || isOfInstall ? put.modRevision : undefined;
   }
   return undefined;
 }
 
 /**
- * Returns whether a delete hook may have been created after this write. Only Jobs and Pods matter, because Helm waits only for those hooks.
- * It deletes none of them before the last one has ended.
+ * Returns whether Helm may have created a delete hook after this write. Only Jobs and Pods matter, because Helm waits for no other kind of
+ * hook. Helm does not delete any hook until all hooks have finished.
  */
 async function mayHaveHookAfter(
   { modRevision }: KeyValue,

@@ -22,7 +22,10 @@ export function createdAmong(hashes: readonly string[], summary: Created, after:
   return new Set([...found].flatMap(([hash, revisions]) => (revisions.some((one) => one > after) ? [hash] : [])));
 }
 
-/** Returns the revisions that created each of the keys. A key that was not created in these summaries has no entry. */
+/**
+ * Returns the revisions at which each key was created, according to the summaries (the indexes stored beside the deltas). The result omits
+ * a key if the summaries record no creation of it.
+ */
 export function creationsOf(keys: readonly string[], summaries: readonly Created[]): Map<string, Revision[]> {
   if (summaries.every(({ creations }) => creations.length === 0)) return new Map();
   // All keys are converted to bytes at once, and then hashed in order.

@@ -21,7 +21,7 @@ import type { KubernetesState } from './replay-objects.ts';
  * its namespaces and roles first and seldom changes them, so they are among the oldest rows.
  */
 const PROBED_BYTES = 2 * 1024 ** 2;
-/** The maximum number of bytes that planning downloads from a full snapshot, and from deltas. */
+/** The download limit for inspecting Kubernetes objects while a restore is planned. It applies to the full snapshot and to the deltas. */
 const PLAN_BYTES_MAX = 64 * 1024 ** 2;
 const NAMESPACES = Buffer.from('/namespaces/');
 /** The maximum distance in bytes between the key and the value in a stored KeyValue. Only four numbers and their tags lie between them. */
@@ -41,8 +41,8 @@ interface PlanOptions extends StateOptions {
   bytesMax?: number;
   scratchDir?: string | undefined;
   /**
-   * The state at a revision within the plan's deltas, if it is already known. Only the later changes are then read and applied to that
-   * state.
+   * A previously computed Kubernetes state, at a revision that the deltas of the planned restore cover. If it is given, only the changes
+   * after that revision are read and applied to it.
    */
   earlier?: { state: KubernetesState; revision: number } | undefined;
 }
@@ -104,8 +104,8 @@ async function replay(
 }
 
 /**
- * Yields only the rows that may affect the state. The others are not copied, to keep the scan fast, because the restore of a Kubernetes
- * cluster waits for it.
+ * Yields only the database rows that may affect the `KubernetesState`. The restore of a Kubernetes cluster waits for this scan, so all
+ * other rows are skipped without being copied.
  */
 function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
   const key = new UserKey();

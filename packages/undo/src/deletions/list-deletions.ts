@@ -21,8 +21,8 @@ export interface ListedDeletion extends Deletion {
 }
 
 /**
- * The maximum time spent waiting for finalizers that counts as part of a deletion's duration. This time matters because a script waits for
- * the finalizers before it runs its next command.
+ * The time spent waiting for finalizers counts towards the duration of a deletion, up to this limit. The wait is counted because a script
+ * does not run its next command until the finalizers have finished.
  */
 export const FINALIZING_MS = 120_000;
 
@@ -104,9 +104,9 @@ export function commonFolder(keys: readonly string[]): string {
 }
 
 /**
- * Returns the id of a deletion, such as `48213-a3f9`. The first part is the revision at which the deletion began, so that it can be found
- * without a search. The second is a checksum, so that a mistyped id or an id from another cluster matches nothing. The id stays the same
- * while the deletion grows.
+ * Returns the id of a deletion, such as `48213-a3f9`. The first part is the revision at which the deletion began, so that the deletion can
+ * be found without a search. The second part is a checksum, so that a mistyped id or an id from another cluster matches nothing. The id
+ * does not change when the deletion goes on to remove more keys.
  */
 export function deletionId(timeline: number, began: Revision, firstKey: string): string {
   return `${began}-${createHash('sha256').update(`${timeline} ${began} ${firstKey}`, 'latin1').digest('hex').slice(0, 4)}`;
@@ -117,10 +117,7 @@ export function revisionOfId(id: string): Revision | undefined {
   return /^[1-9]\d{0,14}-[0-9a-f]{4}$/.test(id) ? Number.parseInt(id, 10) : undefined;
 }
 
-/**
- * Finds a deletion by its id. It also accepts the id of a later part of the deletion, because an alarm may have been raised for that part
- * alone.
- */
+/** Finds a deletion by its id. An alarm may have reported a later part of the deletion under a separate id, so that id is accepted too. */
 export function deletionWithId(
   deletions: readonly ListedDeletion[],
   id: string,

@@ -9,7 +9,10 @@ import { joinSummaries, type ChangeSummary } from './change-summary.ts';
 import { isUnusable, type Span } from './read-changes.ts';
 import { putSummary, readSummary, type PutSummaryOptions } from './stored-summaries.ts';
 
-/** The maximum stored size of the summaries that are merged into one. A larger summary would cost a reader more time than it saves. */
+/**
+ * Limits the total stored size of the summaries (indexes of deletions) that are merged into one file. Above this size, reading the merged
+ * file would take more time than merging saves.
+ */
 const JOINED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**

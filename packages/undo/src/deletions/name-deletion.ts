@@ -12,7 +12,7 @@ interface DeletionName {
   registryPrefix?: string;
 }
 
-/** Names a deletion after its roots, which are the objects that the user deleted, and not after the dependents that went with them. */
+/** Names a deletion after the objects that the user deleted. Dependents that Kubernetes deleted as a result do not affect the name. */
 export function nameDeletion({ removals }: ListedDeletion): DeletionName {
   const roots = [...new Set(removals.map(({ root }) => root))];
   const objects = roots.flatMap(({ object }) => object?.location ?? []);

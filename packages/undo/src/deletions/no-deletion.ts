@@ -5,7 +5,8 @@ import type { SelectionWords } from '../undelete/resolve-selection.ts';
 export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): EtcdOpsError {
   const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
-  // The exit codes are part of the released interface: USAGE for a selection of objects, unless the selection has exactly one kind.
+  // Keep these error codes, because scripts rely on the resulting exit codes. A search for Kubernetes objects fails with USAGE, unless the
+  // user selected exactly one kind of object.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
   const key = words.keys?.length === 1 ? words.keys[0] : undefined;
   const overwritten = (say: Surface): LocalizedText => {

@@ -2,16 +2,16 @@ import { KeyHash, type KeySpan } from '@etcd-ops/core';
 
 const SLASH = 0x2f;
 /**
- * The maximum number of creations in a folder that can be waiting to be matched with deletions. Without this limit, a folder that is first
- * filled and then emptied would count as a queue.
+ * To detect a work queue, each deleted key is paired with an earlier key creation in the same folder. This is the maximum number of
+ * unpaired creations that are counted. Without this limit, a folder that is filled once and then emptied would look like a queue.
  */
 const AHEAD_MAX = 100;
-/** A folder counts as a queue once this many of its deletions were matched by creations. */
+/** A folder is treated as a work queue once this many key deletions in it have each been paired with an earlier key creation. */
 const MATCHED_MIN = 200;
 const FOLDERS_MAX = 1_000;
 
 interface Folder {
-  /** The number of creations that are not yet matched by a deletion. */
+  /** The number of key creations in the folder that have not yet been paired with a deletion. */
   ahead: number;
   matched: number;
 }
@@ -32,7 +32,10 @@ export class QueueFolders {
     else if (this.#folders.size < FOLDERS_MAX) this.#folders.set(id, { ahead: 1, matched: 0 });
   }
 
-  /** Records a deletion. Returns whether the key was in a queue folder and the deletion is matched by a creation. */
+  /**
+   * Records the deletion of a key. Returns true if the key's folder is a work queue, and an earlier key creation there can be paired with
+   * this deletion.
+   */
   deleted(data: Uint8Array, key: KeySpan): boolean {
     const id = this.#folders.size === 0 ? undefined : this.#idOf(data, key);
     const folder = id === undefined ? undefined : this.#folders.get(id);

@@ -42,18 +42,20 @@ export interface UnreadSpan extends Span {
 
 export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
-  /** The stored summaries. A delta is not read if a summary covers its revisions. */
+  /**
+   * The stored summaries, which are small indexes of the deletions in the deltas. A delta is not read if a summary covers its revisions.
+   */
   summaries: readonly SummaryEntry[] | undefined;
   /**
-   * The full snapshots from which revisions are read that no delta has. A restored cluster may have written such revisions before the
-   * capture of its changes began.
+   * The full snapshots to read for revisions that are in no delta. A restored cluster may have written some revisions before etcd-ops began
+   * to capture its changes.
    */
   fulls: readonly FullEntry[];
   onBytes?: ((done: number, total: number) => void) | undefined;
 }
 
 export interface ReadChanges {
-  /** The summaries in order. They may begin before the span and end after it. */
+  /** The summaries (indexes of deletions) in revision order. They may cover more revisions than were requested, at either end. */
   summaries: ChangeSummary[];
   unread: UnreadSpan[];
   /** Stored size of the deltas that had to be read. */

@@ -23,13 +23,14 @@ const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachm
 
 interface ReadOptions {
   /**
-   * The keys of objects whose deletion may have caused the removals that were found in newer segments. They are tracked even if this
-   * segment removes no selected key.
+   * The keys of objects whose deletion may have caused removals that the search has already found at later revisions. These keys are
+   * tracked even if no selected key is deleted in the revisions that are being read.
    */
   causes: ReadonlySet<string>;
   /**
-   * Callbacks for the rows in the searched key range. `onChange` receives the rows of the segment's revisions. `onLife` receives the rows
-   * of the second pass, if there is one, which also include earlier rows.
+   * Callbacks for the puts and deletions in the searched key range. `onChange` receives the changes within the segment (the range of
+   * revisions being read). `onLife` is called only if a second pass reads the history of the deleted keys, and also receives changes from
+   * before the segment.
    */
   onChange?: VisitRow | undefined;
   onLife?: VisitRow | undefined;

@@ -57,7 +57,9 @@ export interface LocatedDeletion {
   timeline: number;
   /** The deletion together with those just before and after it, which are probably parts of the same mistake. */
   accident: AccidentParts;
-  /** True if the revisions just after the known deletions cannot be read, so that the accident may include further deletions. */
+  /**
+   * True if the revisions just after the known deletions cannot be read. In that case, the same mistake may have caused further deletions.
+   */
   isCutOff: boolean;
   /** All deletions around that time. */
   neighbours: readonly ListedDeletion[];
@@ -109,7 +111,8 @@ export async function findDeletionById(
 }
 
 /**
- * Returns the deletion that began at the given revision, or that includes a batch of removals which began there.
+ * Returns the deletion that began at the given revision. A deletion can span many revisions, so it also matches if the removal of some of
+ * its keys began at that revision.
  * @throws EtcdOpsError as `readChanges`.
  */
 export async function findDeletionAt(
@@ -147,8 +150,8 @@ async function findAround(
     ),
   ];
   const seenMs = Math.min(...observedTimes);
-  // If the deltas before this revision are gone, start at the revision itself. That happens when only a pin keeps the earlier state, so
-  // that the deletion is known only from its summary.
+  // If the deltas before this revision have been deleted, start at the revision itself. This happens when the earlier state survives only
+  // because it is pinned (protected from retention). The deletion is then known only from its summary, the stored index of deleted keys.
   const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
@@ -213,8 +216,8 @@ async function readDeletions(
 }
 
 /**
- * Reads each timeline for its part of the span. Revisions that a restore's revision bump skipped never existed, so they are not reported as
- * unread.
+ * Reads the requested revisions, each from the timeline (the history between two restores) that contains it. A restore may have skipped
+ * revisions by bumping the revision. Those revisions never existed, so they are not reported as unread.
  */
 async function readStretches(
   store: ObjectStore,
@@ -225,7 +228,8 @@ async function readStretches(
   for (const { timeline, after, to } of stretchesOf(options.timeline)) {
     const own = { first: Math.max(span.first, after + 1), last: Math.min(span.last, to) };
     if (own.first > own.last) continue;
-    // A summary that extends beyond the restored revision is ignored, because it lists deletions that the restore has undone.
+    // Ignore a summary (an index of deletions) that extends beyond the revision to which the cluster was restored. It lists deletions that
+    // the restore has undone.
     const summaries = options.summaries?.filter(({ last }) => last <= to);
     const read = await readChanges(store, own, { ...options, timeline, summaries, fulls: restoredFulls(timeline) });
     const skipped = [forkOriginOf(timeline) ?? [], raisesOf(timeline).map(({ origin }) => origin)]
@@ -248,7 +252,10 @@ function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] 
   return [...timeline.fulls.slice(0, timeline.timeline > 1 ? 1 : 0), ...raisesOf(timeline).map(({ full }) => full)];
 }
 
-/** Works like `firstAfter`, but searches the newest timeline that had begun by `timeMs`. */
+/**
+ * Works like `firstAfter` for a cluster that has several timelines (histories separated by restores). It searches the newest timeline that
+ * had begun by `timeMs`.
+ */
 function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
   const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);
   const { timeline, to } = begun ?? stretches[0]!;

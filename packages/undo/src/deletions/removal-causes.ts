@@ -61,9 +61,9 @@ export class RemovalCauses {
   }
 
   /**
-   * Finds the removal of the owner that caused an object's removal. The Kubernetes garbage collector deletes an object only when its last
-   * owner is gone. An owner's removal counts only if it happened while the object existed, because an undeleted owner keeps its uid and may
-   * have been removed before.
+   * Finds the removal of the owner that caused an object's removal. The Kubernetes garbage collector deletes an object only when all its
+   * owners are gone. An owner that was deleted and then undeleted keeps its uid, so the same owner may have been removed more than once.
+   * Only a removal during the object's lifetime is considered.
    */
   #ownerOf({ object, began, created }: Removal): Removal | undefined {
     const owners = object!.ownerUids.map((uid) =>

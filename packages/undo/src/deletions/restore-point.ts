@@ -76,9 +76,9 @@ export async function findRestorePoint(
 }
 
 /**
- * Returns the one revision that precedes all of these deletions.
- * @throws EtcdOpsError USAGE if the selected objects were removed by several separate deletions, because no single revision comes directly
- * before all of them.
+ * Returns the revision just before the selected objects were deleted.
+ * @throws EtcdOpsError USAGE if the objects were removed by several separate deletions, because no single revision comes directly before
+ * all of those deletions.
  */
 function commonRevision(deletions: readonly Deletion[]): Revision {
   const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);

@@ -27,8 +27,8 @@ export function closeMs(time: RevisionTime | undefined): number | undefined {
 }
 
 /**
- * Reads data from a delta, and returns an empty list if the delta is damaged or missing. That is not an error, because a restore may be
- * possible without that delta.
+ * Reads data from a delta, and returns an empty list if the delta is damaged or missing. No error is thrown in those cases, because a
+ * restore may be possible without that delta.
  */
 async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
   try {
@@ -39,13 +39,16 @@ async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promis
   }
 }
 
-/** Returns when a revision was observed. `times` are those of its delta, preceded by the last known time before that delta. */
+/**
+ * Returns when the backup's watch received a revision. `times` must hold the last known time before the delta that contains the revision,
+ * followed by the times recorded in that delta.
+ */
 export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
   const index = firstIndex(times.length, (at) => at > 0 && times[at]!.revision >= revision);
   const [before, seen] = [times[index - 1], times[index]];
   if (before === undefined || seen === undefined) return undefined;
-  // If many revisions arrived together after a pause, the watch may have been catching up, so they may be much older than their recorded
-  // time. If only a few did, they may simply be the start of a fast series of writes.
+  // If many revisions arrived together after a pause, the watch may have been catching up. Those revisions may have been written long
+  // before their recorded time. If only a few revisions arrived together, they may simply be the start of a fast series of writes.
   const count = seen.revision - before.revision;
   const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
   return {
@@ -75,7 +78,7 @@ export class RevisionTimes {
     return timeAmong(await this.#timesAround(revision), revision) ?? this.#timeOfFull(revision);
   }
 
-  /** Returns the times that are recorded in the delta with this revision, preceded by the last known time before that delta. */
+  /** Returns the timestamps in the delta that contains this revision, preceded by the last known timestamp before that delta. */
   async #timesAround(revision: Revision): Promise<readonly ObservedTime[]> {
     const has = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
     if (this.#last !== undefined && has(this.#last.delta)) return this.#last.times;

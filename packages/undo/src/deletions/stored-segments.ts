@@ -30,8 +30,8 @@ export interface SegmentPlan {
 }
 
 /**
- * Splits a stored history into the segments that a search for deletions reads, newest first. A revision is included only if the revision
- * before it can be restored, because otherwise its deletions could not be undone. Deltas are preferred, because they are smaller than full
+ * Splits the backed-up revisions into ranges (segments) for a search for deletions, newest first. A deletion can be undone only if the
+ * revision just before it can be restored, so all other revisions are left out. Deltas are preferred, because they are smaller than full
  * snapshots.
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {

@@ -66,7 +66,8 @@ export interface PutSummaryOptions {
 }
 
 /**
- * Stores a summary of deletions. An existing summary of the same revisions counts as success.
+ * Uploads a summary, which is an index of the deletions in a range of revisions. The call also succeeds if the store already has a summary
+ * of the same range.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function putSummary(

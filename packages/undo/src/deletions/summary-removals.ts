@@ -12,7 +12,7 @@ import { RemovalCauses } from './removal-causes.ts';
 export interface SummaryRemoval extends CausedRemoval {
   /** The key prefix of the API server that stored the object, or undefined if the key is not a Kubernetes object. */
   registry: string | undefined;
-  /** The first later revision that created the key, or cancelled its deletion. */
+  /** The first revision after the removal at which the key was created again, or at which its pending deletion was cancelled. */
   recreated: Revision | undefined;
 }
 
@@ -63,8 +63,8 @@ function byRevision(left: KeyEvent, right: KeyEvent): number {
 }
 
 /**
- * Returns whether a write sets its object's deletionTimestamp. For an encrypted namespace, that is inferred only later, so two summaries
- * may disagree about the same write.
+ * Returns whether a write sets its object's deletionTimestamp. In an encrypted namespace object, the timestamp cannot be read, and is
+ * inferred from later changes. Two summaries (stored indexes of deletions) may therefore give different answers for the same write.
  */
 function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;
@@ -117,7 +117,7 @@ function complete(removal: Removal, creations: readonly Revision[]): void {
   else object.isRoutine = isRoutineObject(object.location, object.location.plural !== 'jobs');
 }
 
-/** Returns whether a key under the API server's prefix was written by some other program. */
+/** Returns whether a key under the API server's prefix was written by a program other than the Kubernetes API server. */
 export function isForeign(location: ObjectLocation): boolean {
   return location.kind === undefined && location.group === '' && !isTransient(location);
 }

@@ -93,8 +93,8 @@ function whyNotRevertible(
 ): LeftOutCause | undefined {
   const differs = (path: string): boolean =>
     !isDeepStrictEqual(fieldAt(old, ...path.split('.')), fieldAt(now, ...path.split('.')));
-  // Only the labels and annotations of claims and volumes may be reverted, not their spec. Reverting those is allowed because every upgrade
-  // of a Helm chart changes them.
+  // For PersistentVolumeClaims and PersistentVolumes, a rollback may revert labels and annotations, but not the spec. Labels and
+  // annotations are allowed because every upgrade of a Helm chart changes them.
   if (VOLUME_KINDS.has(kind)) return isRecreated || differs('spec') ? { reason: 'volume' } : undefined;
   if (kind === 'CustomResourceDefinition' && losesStoredVersion(old, now)) {
     return { reason: 'immutable', detail: 'status.storedVersions' };
@@ -103,7 +103,10 @@ function whyNotRevertible(
   return detail === undefined ? undefined : { reason: isRecreated ? 'identity' : 'immutable', detail };
 }
 
-/** Returns whether reverting a CRD would drop a version in which resources are stored. That would break the listing of their kind. */
+/**
+ * Returns whether reverting a CRD would drop an API version in which custom resources are stored. The API server could then not list those
+ * resources.
+ */
 function losesStoredVersion(old: JsonObject, now: JsonObject): boolean {
   const names = listIn(fieldAt(old, 'spec', 'versions')).map((version) => objectIn(version)['name']);
   return listIn(fieldAt(now, 'status', 'storedVersions')).some((stored) => !names.includes(stored));

@@ -38,9 +38,10 @@ export function containersOf(location: ObjectLocation, registryPrefixes: readonl
 }
 
 /**
- * Finds the claims, volumes, namespaces and CRDs that Kubernetes would delete in a cascade after a rollback's `removals`, so that the user
- * can confirm them. For example, a custom resource owns a StatefulSet, which owns its claims. The search goes upwards from these few kinds
- * through their owners, so it reads no other objects.
+ * Finds the PersistentVolumeClaims, PersistentVolumes, namespaces and CRDs that Kubernetes would delete as a result of a rollback's
+ * `removals`. The user must confirm these cascading deletions. For example, deleting a custom resource deletes its StatefulSet, and then
+ * the StatefulSet's claims. The search starts at objects of those four kinds and follows their owner references, so it reads no unrelated
+ * objects.
  */
 export async function followCascades(removals: readonly Removal[], scope: Scope): Promise<Cascade[]> {
   const { store, registryPrefixes, encryption } = scope;

@@ -37,7 +37,10 @@ export interface RemovalOptions extends UndeleteOptions {
   isRelease?: boolean;
 }
 
-/** Splits the new objects into those that the rollback deletes, and those that it leaves alone (`leftOut`), each with a reason. */
+/**
+ * Sorts the objects that were created after the rollback's target revision. Each object is either deleted by the rollback, or left
+ * unchanged and listed in `leftOut` with a reason.
+ */
 export function judgeNewObjects(
   objects: readonly NewObject[],
   options: RemovalOptions,
@@ -68,8 +71,8 @@ export function judgeNewObjects(
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
-  // If this version of etcd-ops cannot decode the object's kind or compression, it may still be an object with finalizers. Any other
-  // unreadable value is not a Kubernetes object at all.
+  // This version of etcd-ops may not know the value's kind or compression. In that case, the value may still be a Kubernetes object with
+  // finalizers. A value that is unreadable for any other reason is not a Kubernetes object.
   if (stored.form === 'unreadable') {
     return stored.apiVersion === undefined && stored.frameProblem === undefined ? undefined : 'api-version';
   }

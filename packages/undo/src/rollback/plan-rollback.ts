@@ -107,9 +107,9 @@ class RollbackPlanner {
   }
 
   /**
-   * Leaves a key out of the plan because of its past or current lease, and returns whether it did. The lease of an existing key is always
-   * active, because etcd deletes the key when its lease ends. If the rollback changed such a key, the program that holds the lease would
-   * continue to act as the leader or lock holder, while a second program could acquire the key.
+   * Excludes a key from the rollback if the key's past or current lease makes a change unsafe. Returns whether the key was excluded. The
+   * lease of an existing key is always active, because etcd deletes the key when its lease ends. If the rollback changed a key with an
+   * active lease, the lease's holder would continue to act as the leader or lock holder, while a second program could acquire the key.
    */
   #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
     const { leasedKeys } = this.#input.options;
@@ -143,7 +143,7 @@ class RollbackPlanner {
     const stage = (writes.at(-1)?.stage ?? -1) + 1;
     const deletions = removals
       .filter(({ goesWith, isPending }) => goesWith === undefined && isPending !== true)
-      // Workloads are deleted first, so that their controllers do not recreate their claims.
+      // Delete workloads first, so that their controllers do not recreate the deleted PersistentVolumeClaims.
       .toSorted((left, right) => byNeed(right, left))
       .map((one) => ({
         ...stepOf(one.key, one.today),
@@ -209,7 +209,10 @@ class RollbackPlanner {
     return { writes, scaledAway };
   }
 
-  /** Adds the objects that Kubernetes deletes in a cascade, and drops the removals that would cascade to an object that must be kept. */
+  /**
+   * Extends the list of planned deletions with the objects that Kubernetes would delete as a result. A planned deletion is dropped if it
+   * would cause Kubernetes to delete an object that must be kept.
+   */
   async #withCascades(wanted: readonly Removal[], reverted: ReadonlySet<string>): Promise<Removal[]> {
     const { store, options } = this.#input;
     const { registryPrefixes } = options;

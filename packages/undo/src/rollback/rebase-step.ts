@@ -7,10 +7,11 @@ import { deletionValue } from './plan-removals.ts';
 import type { RollbackStep } from './rollback-types.ts';
 
 /**
- * Adapts a planned write of a rollback after a conflict. `step.today` is the object as the plan saw it, and `today` is the object now. If
- * only its status or finalizers changed, the returned step keeps those changes. This is common: controllers write a status many times a
- * second while a release fails.
- * @returns `done` if an object to delete is already terminating; undefined if anything else has changed. The object is then left as it is.
+ * Adapts a planned write of a rollback when the object has changed since planning. `step.today` is the object at planning time, and `today`
+ * is the current object. If only the status or the finalizers changed, the returned write keeps those changes. This case is common, because
+ * controllers update an object's status many times a second while a release is failing.
+ * @returns `done` if the object is to be deleted and is already terminating. Returns undefined if any other field has changed, in which
+ * case the rollback leaves the object unchanged.
  */
 export function rebaseStep(
   step: RollbackStep,

@@ -29,7 +29,7 @@ export interface Removal {
   goesWith?: Buffer | undefined;
   /** True if the object was already being deleted when the plan was made. */
   isPending?: boolean;
-  /** Whether a controller that remains may recreate the object. */
+  /** True if the object's controller survives the rollback, and may therefore recreate the object. */
   isGenerated?: boolean;
 }
 

@@ -4,7 +4,7 @@ import type { ReadableStore } from '../undelete/target-store.ts';
 import type { UndeleteOptions } from '../undelete/undelete-types.ts';
 import type { Removal, RollbackStep } from './rollback-types.ts';
 
-/** Returns the claims that Kubernetes deletes because a step scales down a StatefulSet with `whenScaled: Delete`. */
+/** Returns the PersistentVolumeClaims that Kubernetes would delete if a rollback scaled down a StatefulSet with `whenScaled: Delete`. */
 export async function claimsLostByScaling(
   { key, object, value, today }: RollbackStep,
   store: ReadableStore,

@@ -27,9 +27,7 @@ export function untouchedReason(
   return !isAsked && INFRASTRUCTURE.has(location.kind) ? 'infrastructure' : internalReason(location);
 }
 
-/**
- * True for the objects that running processes write all the time, and that a rollback leaves alone unless the user selects them explicitly.
- */
+/** Returns true for objects that running processes update constantly. A rollback changes them only if the user selects them explicitly. */
 export function isVolatile(location: ObjectLocation): boolean {
   const { kind } = location;
   return kind === 'Event' || kind === 'Lease' || INFRASTRUCTURE.has(kind) || internalReason(location) !== undefined;

@@ -30,10 +30,10 @@ export function chooseSealing(
     if (sealing !== undefined) return sealing;
   }
   const form = encryptionOf(saved.value);
-  // `unchanged` has the forms whose key is proven to be the same secret as at the time of the backup.
+  // `unchanged` lists the encryption keys (by provider and name) that are known to hold the same secret as when the backup was taken.
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
-  // `--accept encryption-key` without a key name applies only to kinds that have no existing objects. If objects exist and none uses the
-  // backup's key, that key was probably rotated.
+  // `--accept encryption-key` without a key name applies only if the cluster has no objects of this kind. If the cluster has objects of
+  // this kind and none of them uses the backup's encryption key, that key was probably rotated out.
   const isAccepted =
     accept.some((risk) => risk.startsWith(NAMED_KEY) && hasKeyName(saved.value, risk.slice(NAMED_KEY.length))) ||
     (accept.includes('encryption-key') && formsOfKind === undefined);
@@ -42,8 +42,8 @@ export function chooseSealing(
 }
 
 /**
- * Chooses the encryption key for a restored object. The key that the cluster's existing objects use is preferred to the first key in the
- * EncryptionConfiguration, because the user may have passed an old configuration file to decrypt the backup.
+ * Chooses the encryption key for a restored object. This function prefers the key that encrypts the cluster's existing objects. The first
+ * key in the EncryptionConfiguration is less reliable, because the user may have passed an old configuration file to decrypt the backup.
  */
 function configuredSealing(
   saved: SavedObject,
@@ -60,8 +60,8 @@ function configuredSealing(
   if (newest !== undefined) return newest[0];
   const plainRevision = live.encryptions.get(PLAIN);
   if (plainRevision === undefined || live.encryptions.size > 1) return undefined;
-  // All existing objects are unencrypted. If one of them is newer than the encrypted object in the backup, encryption has been turned off.
-  // Otherwise, encryption was turned on after they were written.
+  // All existing objects of this kind are unencrypted. If any of them was written after the encrypted object in the backup, encryption has
+  // since been turned off. Otherwise, the existing objects simply date from before encryption was turned on.
   if (saved.decrypted === undefined || plainRevision > saved.modRevision) return PLAIN;
   return unprovenSealing(saved, encryption);
 }
@@ -71,8 +71,8 @@ function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Seal
   const writer = encryption.writerOf(saved.location);
   if (writer === 'kms') return undefined;
   if (writer === PLAIN || encryption.foundAt === undefined) return writer;
-  // Use the key with which the object was encrypted in the backup. The API server had that key once, and the file still contains it. The
-  // newest key in an automatically detected file is less safe, because the API server may not have loaded it yet.
+  // Use the key that encrypted the object in the backup. The API server once had that key, and the EncryptionConfiguration still contains
+  // it. The newest key in an automatically detected configuration is less safe, because the API server may not have loaded that key yet.
   return saved.decrypted?.key;
 }
 

@@ -56,7 +56,7 @@ function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefin
     : 'kept';
 }
 
-/** True for a volume that outlives its claim. */
+/** Returns true for a PersistentVolume that is kept when its claim is deleted. */
 export function isRetained(volume: StoredObject): boolean {
   return 'object' in volume && fieldAt(volume.object, 'spec', 'persistentVolumeReclaimPolicy') === 'Retain';
 }

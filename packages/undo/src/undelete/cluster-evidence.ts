@@ -7,7 +7,7 @@ export interface ClusterEvidence {
   ownerUids: ReadonlySet<string>;
   /** Maps a kind's key prefix to how its live objects are encrypted. A kind without objects has no entry. */
   formsByKind: ReadonlyMap<string, LiveForms>;
-  /** For each kind without live objects, how another kind under the same encryption rule is encrypted. */
+  /** If a kind has no objects in the cluster, another kind under the same encryption rule is inspected. This map holds the results. */
   standInsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` for which the API server has an APIService. */
   servedVersions: ReadonlySet<string>;
@@ -15,7 +15,7 @@ export interface ClusterEvidence {
   extensionGroups: ReadonlySet<string>;
   /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
-  /** Whether a Service that was written after the restored revision is encrypted, so that its addresses are unknown. */
+  /** True if some Service has unknown addresses, because it is encrypted and was written after the revision being restored. */
   hasHiddenAddresses: boolean;
 }
 
@@ -31,18 +31,26 @@ export const NO_EVIDENCE: ClusterEvidence = {
 
 /** How the live objects of one kind are stored. A *form* is `plain`, or an encryption provider with a key name: `aescbc:v1:key1`. */
 export interface LiveForms {
-  /** Maps each form, as {@link encryptionOf} names it, to the highest revision of an object in that form. */
+  /**
+   * Maps each way of storing objects (unencrypted, or a provider and key name from {@link encryptionOf}) to the highest revision of an
+   * object that is stored that way.
+   */
   encryptions: ReadonlyMap<string, number>;
-  /** The forms whose encryption key is known to be unchanged since the backup. An equal key name alone would not show that. */
+  /**
+   * The encryption keys, as {@link encryptionOf} names them, whose secret is known to be unchanged since the backup. A matching key name is
+   * not enough, because the secret may have been replaced.
+   */
   unchanged: ReadonlySet<string>;
-  /** Maps each supplied encryption key that decrypts an existing object to the highest revision of such an object. */
+  /**
+   * For each supplied encryption key, the highest revision of an existing object that the key decrypts. Keys that decrypt none are absent.
+   */
   keys: ReadonlyMap<EncryptionKey, number>;
   apiVersions: ReadonlySet<string>;
 }
 
 export const PLAIN = 'plain';
 
-/** Names the form of a stored value: `aescbc:v1:key1`, `kms:v2:vault:<key id>`, or `plain`. */
+/** Describes how a stored value is encrypted: `aescbc:v1:key1`, `kms:v2:vault:<key id>`, or `plain` for no encryption. */
 export function encryptionOf(value: Uint8Array): string {
   const encryption = readEncryption(value);
   if (encryption === undefined) return PLAIN;

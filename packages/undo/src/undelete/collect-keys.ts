@@ -8,7 +8,10 @@ import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
 const PAST_BYTES_MAX = 1024 ** 3;
-/** The measured memory overhead of each key in bytes, and the memory of a decoded object as a multiple of its value's size. */
+/**
+ * Measured values for estimating memory use. Each key adds a fixed number of bytes, and a decoded object takes a multiple of its stored
+ * size.
+ */
 const KEY_MEMORY = 300;
 const OBJECT_MEMORY_FACTOR = 3;
 
@@ -32,8 +35,8 @@ interface CollectOptions {
    */
   keepsDeleting?: boolean | undefined;
   /**
-   * If true, the claims of selected workloads are not added, because exported manifests and copies of objects do not reuse the original
-   * disks.
+   * If true, the PersistentVolumeClaims of the selected workloads are not added to the selection. Exported manifests and copied objects do
+   * not need those claims, because they do not reuse the original disks.
    */
   isCopy?: boolean | undefined;
 }

@@ -45,9 +45,10 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
 export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
 /**
- * Decides what an undelete does with a backed-up object (`saved`) whose key exists in the cluster with other bytes. An object with a `role`
- * was not selected itself, and is never overwritten. If the object was deleted and created again, it is left out with the reason
- * `recreated` if `--overwrite` would restore it, or with the reason `identity` if the new object cannot take the old content.
+ * Decides what an undelete does when a backed-up object (`saved`) exists in the cluster with a different value. An object with a `role` is
+ * only related to the user's selection, and is never overwritten. An object that was deleted and created again is skipped with one of two
+ * reasons. The reason is `recreated` if `--overwrite` would restore the object, and `identity` if the old content cannot be written to the
+ * new object.
  */
 export function compareWithLive(saved: SavedObject, current: LiveKey, options: UndeleteOptions): Comparison {
   const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
@@ -94,8 +95,8 @@ function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['
 }
 
 /**
- * Detects a recreated Service whose addresses have changed. That happens even with the same manifest, and external clients may still use
- * the old addresses.
+ * Detects a Service that was recreated with different addresses. A Service can get new addresses even if it is recreated from an unchanged
+ * manifest, and external clients may still use the old addresses.
  */
 export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): LeftOutCause | undefined {
   if (kind !== 'Service') return undefined;

@@ -15,7 +15,7 @@ export function isNamespaceOrCrd({ location: { kind } }: { location: ObjectLocat
   return kind === 'Namespace' || kind === 'CustomResourceDefinition';
 }
 
-/** What a plan needs to know about an object's CustomResourceDefinition. */
+/** What the planning of an undelete needs to know about an object's CustomResourceDefinition. */
 export interface Place {
   /** The API versions that the CRD defines, or `unknown` if the CRD is encrypted. */
   versions: readonly string[] | 'unknown' | undefined;
@@ -29,7 +29,10 @@ export interface Place {
  */
 export class Containers {
   readonly #live: ReadonlyMap<string, LiveKey>;
-  /** The namespaces, by name instead of by key, because OpenShift stores the objects of a namespace under several prefixes. */
+  /**
+   * The namespaces, identified by name. Their etcd keys are not used, because OpenShift stores the objects of a namespace under several
+   * prefixes.
+   */
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
   readonly #definitions = new Map<string, Place | 'terminating'>();
@@ -62,7 +65,7 @@ export class Containers {
     return namespace !== undefined && this.#terminating.has(namespace) ? undefined : this.#live.get(nameOfKey(key));
   }
 
-  /** Notes an object that the plan writes. */
+  /** Records that the undelete will write this object. */
   add({ saved: { key, location }, stored }: { saved: SavedObject; stored: StoredObject }): void {
     if (location.kind === 'Namespace') this.#namespaces.add(location.name);
     if (location.kind === 'CustomResourceDefinition') this.#definitions.set(nameOfKey(key), placeIn(stored, true));

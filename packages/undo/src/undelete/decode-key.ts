@@ -83,7 +83,7 @@ export function editValue(
   return decrypted === undefined ? edit(value) : encryption!.encrypt(decrypted.key, key, edit(decrypted.plain));
 }
 
-/** Returns the registry prefix that an object lies below. */
+/** Returns the API server's key prefix, such as `/registry`, under which an object is stored. */
 export function rootOf({ kindPrefix }: ObjectLocation, roots: readonly string[]): string {
   return roots.find((root) => kindPrefix.startsWith(`${root}/`)) ?? '';
 }

@@ -70,7 +70,7 @@ function keysOf(names: Iterable<string>): Buffer[] {
   return [...names].map((name) => Buffer.from(name, 'latin1'));
 }
 
-/** Returns the keys of an object's namespace, CRD, PersistentVolume and VolumeSnapshotContent, as far as it has them. */
+/** Returns the etcd keys of the namespace, CRD, PersistentVolume and VolumeSnapshotContent that an object refers to, if any. */
 function neededKeys(object: SavedObject, roots: readonly string[]): string[] {
   const { namespace } = object.location;
   const namespaces = namespace === undefined ? [] : roots.map((root) => `${root}/namespaces/${namespace}`);
@@ -130,8 +130,8 @@ async function readOwners(
     const owner = live.get(key) ?? others.get(key);
     if (owner === undefined) continue;
     const { stored } = openValue(key, owner.value, encryption);
-    // The uid of an encrypted owner cannot be read, so it is assumed to match. If it does not, Kubernetes deletes the dependent again, and
-    // the check after the undelete reports it as missing.
+    // The uid of an encrypted owner cannot be read, so assume that it matches the dependent's owner reference. If the uids differ,
+    // Kubernetes deletes the dependent again, and the check after the undelete reports the dependent as missing.
     if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
     const facts = 'object' in stored ? factsOf(stored.object) : undefined;
     if (facts?.isBeingDeleted === false) uids.add(facts.uid);

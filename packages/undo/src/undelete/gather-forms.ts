@@ -40,9 +40,10 @@ export async function gatherForms(
 }
 
 /**
- * For a kind without existing objects, returns the key prefix of another kind that is encrypted in the same way. If an
- * EncryptionConfiguration is available, its rules show which kind uses the same key. Otherwise namespaces and cluster roles are used. They
- * always exist, and in practice they are encrypted only by a wildcard rule, which also covers the other kinds.
+ * For a kind that has no objects in the cluster, finds another kind with the same encryption settings, and returns its key prefix. If an
+ * EncryptionConfiguration is available, its rules show which kinds share an encryption key. Otherwise, namespaces and cluster roles are
+ * inspected. Objects of these two kinds always exist. In practice, they are encrypted only by a wildcard rule, which covers all other kinds
+ * too.
  */
 function standInOf({ location }: SavedObject, { roots, encryption }: Scope): string | undefined {
   const root = rootOf(location, roots);
@@ -58,7 +59,7 @@ const STAND_INS = Object.fromEntries(
 );
 
 interface Wanted {
-  /** The encryption forms of the backed-up values that would be written unchanged. */
+  /** The encryption provider and key name (or `plain`) of each backed-up value that would be written to etcd unchanged. */
   encryptions: Set<string>;
   /** The encryption keys with which values would be encrypted again. */
   keys: Set<EncryptionKey>;
@@ -78,7 +79,7 @@ function wantedOf(objects: readonly SavedObject[], { encryption }: Scope, withVe
   return wanted;
 }
 
-/** Reads the live objects of a kind until all wanted encryption forms and keys have been found. */
+/** Reads the existing objects of a kind to see how they are encrypted. Stops once it has seen everything that `wanted` lists. */
 async function readForms(kindPrefix: string, { wanted, scope }: { wanted: Wanted; scope: Scope }): Promise<LiveForms> {
   const encryptions = new Map<string, number>();
   const keys = new Map<EncryptionKey, number>();

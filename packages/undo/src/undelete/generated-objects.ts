@@ -21,7 +21,8 @@ const NAMED_AFTER: Readonly<Record<string, readonly string[] | undefined>> = {
 
 /** Returns why an object is internal to the API server and is never restored, or undefined for other objects. */
 export function internalReason({ kind, group, plural }: ObjectLocation): LeftOutReason | undefined {
-  // Never restore the allocation records of service IPs and node ports. An old record would mark addresses as free that are in use.
+  // Never restore the allocation records of service IPs and node ports. An old record could mark an address as free although a Service uses
+  // it.
   if (kind === 'IPAddress' || (group === '' && plural === 'ranges')) return 'allocation';
   return group === '' && HEARTBEATS.includes(plural) ? 'ephemeral' : undefined;
 }
@@ -96,7 +97,8 @@ export function isHistory({ kind }: ObjectLocation): boolean {
 }
 
 /**
- * Returns the uid of an object's only owner, if the owner's controller would adopt the object when it is restored without ownerReferences.
+ * Checks whether an object has a single owner whose controller would adopt the object if it were restored without ownerReferences. If so,
+ * returns the owner's uid.
  */
 export function adopterOf({ location, stored }: SavedObject): string | undefined {
   const [owner, ...others] = 'object' in stored ? factsOf(stored.object).owners : [];

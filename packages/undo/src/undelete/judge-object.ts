@@ -18,8 +18,8 @@ interface Circumstances {
 }
 
 /**
- * Checks whether a backed-up object is safe to write into the live cluster. Returns the first risk that `--accept` does not cover: an API
- * version that the API server may not decode, or a Service IP or node port that may be in use.
+ * Checks whether a backed-up object is safe to write into the live cluster. One risk is an API version that the API server may not decode.
+ * The other is a Service IP or node port that may be in use. Returns the first risk found that the user has not accepted with `--accept`.
  */
 export function firstRisk(saved: SavedObject, circumstances: Circumstances): LeftOutCause | undefined {
   const { accept } = circumstances;

@@ -20,8 +20,8 @@ export function isFinished(kind: string | undefined, object: JsonObject): boolea
 }
 
 /**
- * Returns whether the versions of an object after the restored revision must be checked for an *ending*. There are two endings: a Job or
- * pod has `finished`, or the disk of a volume was `erased`. A pod that is always restarted never finishes.
+ * Returns whether an undelete must also check what happened to an object after the revision being restored. This is necessary for a Job or
+ * pod, which may have `finished`, and for a volume, whose disk may have been `erased`. A pod that is always restarted never finishes.
  */
 export function hasEnding(one: DecodedKey): one is SavedObject {
   if (one.location === undefined || one.role === 'context' || !('object' in one.stored)) return false;

@@ -78,7 +78,8 @@ export function planManifests(
       plan.omitted.push({ key, object, reason: 'unreadable' });
       continue;
     }
-    // A volume that was not selected needs a manifest only if it was retained, so that its claim can bind to it again.
+    // A PersistentVolume that the user did not select needs a manifest only if the volume was retained. The manifest lets the restored
+    // claim bind to the volume again.
     if (one.role === 'context' && !isRetained(one.stored)) continue;
     const isAsked = generated && one.role === undefined;
     const comesWithNamespace = isPublishedCa(one.location) || (!keepsDefaultAccount && isBareDefaultAccount(one));

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 
 const MIB = 1024 ** 2;
 
-/** One plan's share of the memory budget. Disposing it frees the memory for other plans. */
+/** The memory that one request has reserved for planning an undelete. Disposing of this object frees the memory for other requests. */
 export interface PlanShare extends Disposable {
   /**
    * Reserves memory for this plan.
@@ -32,7 +32,7 @@ export class PlanMemory {
         this.#taken += bytes;
         if (this.#taken <= this.#bytesMax) return;
         const error = own > this.#bytesMax ? tooLarge(this.#bytesMax) : busy(this.#bytesMax);
-        // The memory is freed at once, so that a rejected plan does not make other plans fail.
+        // Free the memory at once, so that the rejected request does not cause other requests to fail.
         free();
         throw error;
       },
@@ -42,8 +42,8 @@ export class PlanMemory {
 }
 
 /**
- * The memory budget for all undelete plans in one service process. It is small because the restorer service may have only 768 MiB in total,
- * and also has to hold the current values of the selected keys.
+ * The memory that all requests in one process may use together for planning undeletes. The budget is small because the service that runs
+ * restores may have only 768 MiB in total. That service must also hold the current values of the selected keys.
  */
 export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 

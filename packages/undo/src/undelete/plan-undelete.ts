@@ -32,8 +32,9 @@ import { isLostSnapshot, snapshotContentKeyOf } from './volume-snapshots.ts';
 import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
 
 /**
- * The maximum number of times that encrypted objects are moved to a later stage, so that they are written after their possible owners. Each
- * round adds two stages, and two seconds, to the undelete.
+ * An undelete writes objects in stages, owners before dependents. The owners of an encrypted object are unknown, so the object is moved to
+ * a stage after its possible owners. This constant limits the number of such moves. Each round of moves adds two stages, and two seconds,
+ * to the undelete.
  */
 const DELAYS_MAX = 2;
 
@@ -51,7 +52,10 @@ export interface PlanInput {
   compare?: typeof compareWithLive;
 }
 
-/** An object that has passed its own checks, and is written unless its owners are gone. `sealing` says how to encrypt it. */
+/**
+ * An object that can be restored, provided that its owners are not gone. The owners are checked later. `sealing` says how to encrypt the
+ * object.
+ */
 interface Wanted extends Candidate {
   saved: SavedObject;
   /** The state of the key in the running cluster, or undefined if the object is to be created. */
@@ -180,8 +184,8 @@ class Planner {
       typeof usual === 'object' && 'plain' in usual ? usual : (reprieveClaim(saved, today, options) ?? usual);
     if (compared === 'present') return compared;
     if ('reason' in compared) {
-      // Report a finished Job as `finished`, not as recreated, unless the user selected it by name. Helm replaces the Job of a hook with
-      // each upgrade.
+      // Helm replaces the Job of a hook at each upgrade, so the Job may look recreated. Report a finished Job as `finished` instead, unless
+      // the user selected the Job by name.
       return compared.reason === 'identity' && !isNamed && hasFinished(saved) ? { reason: 'finished' } : compared;
     }
     if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
@@ -221,9 +225,9 @@ class Planner {
   }
 
   /**
-   * Restores ReplicaSets and ControllerRevisions only for the workloads that the plan creates. A workload that still exists has its own,
-   * newer ones. The workloads are written one stage after those objects and their claims, because their controllers would otherwise create
-   * new ones.
+   * Restores ReplicaSets and ControllerRevisions only for the workloads that the undelete creates. A workload that still exists already has
+   * newer ReplicaSets or ControllerRevisions. Each created workload is written after its ReplicaSets, ControllerRevisions and claims,
+   * because the workload's controller would otherwise create replacements for them.
    */
   #withHistory(wanted: readonly Wanted[]): Wanted[] {
     const created = createdUids(wanted);
@@ -235,8 +239,8 @@ class Planner {
       if (!hasOwner) this.#leaveOut(one.saved, { reason: 'generated' });
       return hasOwner;
     });
-    // Only new claims delay the workloads. An existing claim is reverted in the same stage as its StatefulSet, whose controller would
-    // otherwise make a stopping pod the claim's owner again.
+    // Write a workload later than its claims only if the claims are new. An existing claim is reverted in the same stage as its
+    // StatefulSet. Otherwise, the StatefulSet controller would again make a stopping pod the owner of the claim.
     const isNewClaim = ({ location, today }: Wanted): boolean =>
       location.kind === 'PersistentVolumeClaim' && today === undefined;
     if (kept.some((one) => isHistory(one.location) || isNewClaim(one))) {
@@ -247,8 +251,9 @@ class Planner {
 
   /**
    * Builds the write step of an object. If the object's restored owner will adopt it, the object is written before the owner and without
-   * ownerReferences. With ownerReferences, the garbage collector would delete it because the owner does not exist yet. If it were written
-   * after the owner, the controller would already have created a new object with its name.
+   * ownerReferences. With ownerReferences, the garbage collector would delete the object, because the owner does not exist yet. Writing the
+   * object after the owner would not work either, because the owner's controller would already have created a replacement with the same
+   * name.
    */
   #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
     const { saved, today, sealing, isGenerated, location } = candidate;

@@ -47,8 +47,9 @@ interface Compared {
 }
 
 /**
- * Classifies a volume. It is `endangered` if its reclaim policy will erase it along with its claim. It is `kept` if an earlier run has
- * switched it to Retain, so that its original policy must be restored. Returns undefined if there is nothing to do.
+ * Classifies a PersistentVolume. The volume is `endangered` if its reclaim policy will erase it along with its claim. The volume is `kept`
+ * if etcd-ops has previously switched its reclaim policy to Retain, and still has to restore the original policy. Returns undefined if
+ * there is nothing to do.
  * @param isClaimGoing True if the claim is gone or is being deleted, or if its namespace is being deleted.
  */
 export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<KeptVolume, 'key' | 'claim'> | undefined {
@@ -77,8 +78,9 @@ export function replacementOf(key: string, old: JsonObject, current: JsonObject 
 }
 
 /**
- * Prevents the deletion of a claim whose StatefulSet was scaled down with `whenScaled: Delete`. The stopping pod now owns the claim, which
- * would be deleted with it. Returns the unencrypted claim without that owner reference.
+ * Prevents the deletion of a claim whose StatefulSet was scaled down with `whenScaled: Delete`. The scale-down makes the stopping pod the
+ * owner of the claim, so Kubernetes would delete the claim together with the pod. Returns the unencrypted claim without that owner
+ * reference.
  */
 export function reprieveClaim(
   saved: SavedObject,
@@ -98,7 +100,7 @@ export function isCondemnedSince(old: JsonObject, current: JsonObject): boolean 
   return condemningPodOf(current) !== undefined && condemningPodOf(old) === undefined;
 }
 
-/** Updates the data state of each claim from what is known about its volume. */
+/** Updates the reported state of each PersistentVolumeClaim's data, using what is known about the claim's volume. */
 export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readonly KeptVolume[]): ClaimVolume[] {
   const byClaim = new Map(volumes.map((one) => [one.claim, one]));
   return claims.map((one) => {
@@ -110,8 +112,9 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
 }
 
 /**
- * Marks the terminating claims that the stopping pods of a deleted workload still use. The undelete waits until those claims are deleted,
- * and then restores them. If it restored the workload first, the workload's controller would replace them with empty claims.
+ * Marks the claims that are being deleted, but are still in use by the stopping pods of a deleted workload. The undelete waits until those
+ * claims are gone, and then restores them. If the undelete restored the workload first, the workload's controller would create empty claims
+ * in their place.
  */
 export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
@@ -124,8 +127,8 @@ export function withAwaitedClaims(
 }
 
 /**
- * Protects disks during an undelete. It finds the volumes that must be "kept", that is, switched to Retain until their claims are back. It
- * also decides whether the pending deletion of a claim or volume is cancelled, awaited or left alone.
+ * Protects disks during an undelete. This class finds the volumes whose reclaim policy must be switched to Retain until their claims are
+ * restored. For each claim or volume that is being deleted, it also decides whether to cancel the deletion, wait for it, or do nothing.
  */
 export class VolumePlanner {
   /**
@@ -151,7 +154,10 @@ export class VolumePlanner {
     this.live = this.#edited.size === 0 ? input.live : new Map([...input.live, ...this.#edited]);
   }
 
-  /** Adds the volumes and the pending deletions to a plan that was made against `live`. */
+  /**
+   * Completes an undelete plan that was computed from the cluster state in `live`. Adds what must be done about volumes and pending
+   * deletions.
+   */
   complete(plan: UndeletePlan): UndeletePlan {
     const steps = plan.steps.map((step) => (step.object && isVolume(step.object) ? this.#asKept(step) : step));
     const created = steps.flatMap(({ action, object }) => (action === 'create' ? (object ?? []) : []));

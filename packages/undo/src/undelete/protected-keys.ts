@@ -4,8 +4,8 @@ const COMPACT_KEY = 'compact_rev_key';
 const OWN_PREFIX = '/etcd-ops/';
 
 /**
- * Returns whether a key holds the bookkeeping of API servers or of etcd-ops, which no rollback or copy may write.
- * @param key Its bytes as latin1 text.
+ * Returns whether a key holds internal state of the API servers or of etcd-ops. A rollback or copy must never write these keys.
+ * @param key The key's bytes as latin1 text.
  */
 export function isProtectedKey(key: string): boolean {
   return key === COMPACT_KEY || key.startsWith(OWN_PREFIX);

@@ -22,7 +22,7 @@ const DEPTH_MAX = 4;
 /** The kinds for which the API server fills in a token, a selector or a phase at creation. */
 const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
-/** Keys from a backup that were renamed for a copy. The undelete plan is made from these keys. */
+/** Keys from a backup, renamed so that an undelete writes them as copies. The undelete is planned from the renamed keys. */
 export interface Relocated {
   keys: readonly DecodedKey[];
   /** The keys that cannot be renamed, listed under their original names. */
@@ -73,8 +73,9 @@ export async function belowPrefix(
  * not match its key, or if a value is not an object.
  */
 async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
-  // An API server's prefix is recognised by the key of the namespace `default`, which always exists. For each prefix that a copy could lie
-  // under, this maps that namespace key to one such copy.
+  // An API server's prefix can be recognised by the key of the namespace `default`, which always exists. Any prefix of a copy's key could
+  // be an API server's prefix. For each candidate prefix, this map holds the key that the `default` namespace would have, and one copy
+  // under that prefix.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
     const folders = nameOfKey(key).split('/').slice(0, -1);
@@ -85,8 +86,8 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
   }
   const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
   for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
-    // Ignore a namespace key that this same copy has written. That happens if an earlier attempt to copy a whole API server prefix was
-    // interrupted.
+    // Ignore a namespace key that an earlier attempt at this copy has written. That key exists if the user was copying a whole API server
+    // prefix and was interrupted.
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
