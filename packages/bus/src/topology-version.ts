@@ -1,7 +1,7 @@
 /**
- * Version of the configuration of streams and consumers; increase it with every change. The version is stored in the description of each
- * stream and consumer, because all versions of nats-server preserve that field. During a fleet's upgrade, this prevents an older command or
- * service from reverting the changes of a newer one.
+ * Version of the configuration of the NATS streams and consumers. Increase it with every change to that configuration. The version is
+ * stored in the description of each stream and consumer, because all versions of nats-server preserve that field. During an upgrade, the
+ * stored version keeps an older release of etcd-ops from reverting the changes that a newer release has made.
  */
 export const TOPOLOGY_VERSION = 1;
 

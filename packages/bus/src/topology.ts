@@ -43,8 +43,8 @@ export interface TopologyOptions {
   /** Default `all`. */
   part?: TopologyPart;
   /**
-   * Number of replicas of each stream: 1 for a single server, 3 for a NATS cluster. By default, an existing stream is unchanged, and a new
-   * stream gets as many as the work queue.
+   * Number of replicas of each stream: 1 for a single server, 3 for a NATS cluster. By default, an existing stream keeps its replica count,
+   * and a new stream gets the same count as the work queue.
    */
   replicas?: number | undefined;
   /** Size limit of the work queue in bytes. The limits of the shared streams are small, because the server reserves disk space for them. */
@@ -64,11 +64,11 @@ const DUPLICATE_WINDOW_MS = 120_000;
  */
 export const WATCHER_SILENCE_MS = 4_000;
 /**
- * The TTL of the key that assigns a cluster to a watcher. The TTL allows for large fleets, where the more clusters a watcher owns, the less
- * often it renews each key.
+ * The TTL of the key that assigns a cluster to a watcher. The TTL must be long enough for a watcher with many clusters, which renews each
+ * key less often.
  */
 export const OWNER_TTL_MS = 20_000;
-/** How long `etcdops.job` can report on a request. */
+/** How long the record of an API request is kept, so that `etcdops.job` can report the request's result. */
 const JOBS_AGE_MS = 7 * DAY_MS;
 /** Maximum lifetime of a console session. A record that revokes a session is not needed after this time. */
 export const SESSION_AGE_MS_MAX = 7 * DAY_MS;
@@ -121,8 +121,8 @@ function queueConfigs(options: TopologyOptions): Config[] {
 }
 
 /**
- * Creates the buckets and the audit stream for a console with user accounts, in the NATS account that answers requests. They are created
- * separately, because only such a console needs them and the server reserves disk space for them.
+ * Creates the buckets and the audit stream that the web console needs if it has user accounts. They belong to the NATS account that answers
+ * API requests. They are created separately from the other streams, because NATS reserves disk space for them and nothing else needs them.
  */
 export async function ensureConsoleTopology(bus: Bus, replicas?: number): Promise<void> {
   for (const config of consoleConfigs(replicas)) await ensureStream(bus, config);

@@ -1,7 +1,9 @@
 import { EtcdOpsError, isEtcdOpsError, ResponseTimer, type ErrorCode } from '@etcd-ops/core';
 import type { CallOptions } from './grpc/connection.ts';
 
-/** Error codes in order of priority. If the endpoints failed in different ways, the first code of this list that occurred is reported. */
+/**
+ * Error codes in order of priority. If the endpoints failed with different codes, the code that comes earliest in this list is reported.
+ */
 const CODES_BY_PRIORITY: readonly ErrorCode[] = [
   'CANCELLED',
   'ETCD_WRONG_CLUSTER',

@@ -35,8 +35,8 @@ export class AuthReader {
   }
 
   /**
-   * Detects whether authentication is enabled, by trying a read without logging in. If a client certificate was sent, etcd may have
-   * accepted that as the login, so a successful read gives undefined.
+   * Detects whether authentication is enabled, by trying a read without logging in. Returns undefined if the read succeeds while a client
+   * certificate is in use, because etcd may have authenticated the client by its certificate.
    */
   async #refusesAnonymous({ endpoint }: EtcdMember, options: CallOptions): Promise<boolean | undefined> {
     const { auth: _, maintenanceAuth: __, ...access } = this.#access;

@@ -33,8 +33,8 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
 }
 
 /**
- * Reads the expiry times of the certificates at the peer URLs. This needs no peer certificate, because with TLS 1.3 a member presents its
- * own certificate before it verifies the client's.
+ * Reads the expiry times of the certificates at the peer URLs. The caller needs no peer certificate of its own. With TLS 1.3, a member
+ * presents its certificate before it verifies the client's certificate.
  */
 export async function peerCertificateEnds(
   peerUrls: readonly string[],

@@ -10,8 +10,8 @@ interface Member extends Disposable {
 }
 
 /**
- * Matches the field `etcdcluster` in the response of `/version`, which is the version of the oldest member. A new cluster reports
- * `not_decided` or `3.0.0` for a few seconds.
+ * Matches the field `etcdcluster` in the response of `/version`. That field holds the lowest etcd version among the members. A new cluster
+ * reports `not_decided` or `3.0.0` for a few seconds.
  */
 const CLUSTER_VERSION = /"etcdcluster":"([^"]+)"/;
 const SERVER_VERSION = /"etcdserver":"([^"]+)"/;
@@ -32,8 +32,8 @@ export async function hasNoMemberBefore35(
   options: CallOptions,
 ): Promise<boolean> {
   const get = { endpoint: member.endpoint, tls, path: '/version', signal: options.signal };
-  // Ignore a failure, because the endpoint does not serve `/version` if etcd runs with `--listen-client-http-urls`, or is reached through a
-  // gRPC proxy.
+  // Ignore a failure. The endpoint does not serve `/version` if etcd runs with `--listen-client-http-urls`, or if the endpoint is a gRPC
+  // proxy.
   const page = await getFromEtcd(get, bodyOf).catch(() => '');
   if (minorOf(CLUSTER_VERSION.exec(page)?.[1]) >= 5) return true;
   const own = minorOf(SERVER_VERSION.exec(page)?.[1] ?? (await member.status(options)).version);

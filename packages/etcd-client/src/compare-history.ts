@@ -1,7 +1,7 @@
 import { digestFits, responseTimeout, RevisionDigest, TOMBSTONE_KEY_BYTES, writeRevisionKey } from '@etcd-ops/core';
 import type { EtcdMember } from './etcd-member.ts';
 
-/** A captured revision and the digest of its rows. */
+/** A captured revision, and a hash of the puts and deletions in that revision. */
 export interface HistoryPoint {
   revision: number;
   /**
@@ -20,9 +20,9 @@ export interface HistoryPoint {
 export type HistoryOutcome = 'same' | 'other' | 'unknown';
 
 /**
- * Checks whether a member has the history that was backed up. The cluster id does not show this, because a restore with the same cluster
- * token keeps the id. So this function watches from the captured revision, hashes that revision's events, and compares the result with the
- * recorded digest.
+ * Checks whether a member has the history that was backed up. Comparing cluster ids is not enough, because a cluster that is restored with
+ * the same cluster token keeps its id. So this function watches from the captured revision, hashes that revision's events, and compares the
+ * result with the recorded digest.
  */
 export async function compareHistory(
   member: EtcdMember,

@@ -33,7 +33,7 @@ export interface PickOptions extends ChoiceOptions {
 
 export interface WatchChoice {
   member: EtcdMember;
-  /** The header of the member's response. It has the cluster's newest revision at some time after the request was sent. */
+  /** The header of the member's response. Its revision was the cluster's newest revision at some time after the request was sent. */
   head: ResponseHeader;
 }
 
@@ -164,7 +164,7 @@ export class EtcdCluster implements AsyncDisposable {
     return (await this.chooseForWatch(options)).member;
   }
 
-  /** Returns the member that answers a linearizable read first, and that answer. */
+  /** Sends a linearizable read to the members, and returns the member that answers first, together with its response. */
   async chooseForWatch({ among, ...options }: ChoiceOptions = {}): Promise<WatchChoice> {
     const callOptions = this.#withTimeout(options);
     try {
@@ -192,7 +192,8 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Reads the state of users and roles. Backups contain users and roles only as of the last full snapshot.
+   * Reads the state of etcd's users and roles. Deltas do not record users and roles, so the backups have them only as of the last full
+   * snapshot.
    * @throws EtcdOpsError ETCD_AUTH if the user does not have the role `root`.
    */
   async authState(options: CallOptions = {}): Promise<AuthAnswer> {
@@ -244,8 +245,8 @@ export class EtcdCluster implements AsyncDisposable {
 }
 
 /**
- * Reads a member's cluster id, with a Status call or with a read. Both are tried because either may fail: Status needs no quorum, but newer
- * etcd versions require a permission for it, and a read needs quorum and a different permission.
+ * Reads a member's cluster id. The function tries both a Status call and a key read, because either may fail. Status needs no quorum, but
+ * newer etcd versions require a permission for it. A key read needs quorum, and a different permission.
  */
 async function identifyCluster(member: EtcdMember, options: CallOptions): Promise<Pick<ResponseHeader, 'clusterId'>> {
   try {

@@ -29,11 +29,13 @@ import {
 } from './wire/requests.ts';
 import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
-/** Number of keys per request, below etcd's default `--max-txn-ops` of 128. It is halved while a response is too large. */
+/**
+ * Number of keys per request. The number is below etcd's default `--max-txn-ops` of 128, and is halved whenever a response is too large.
+ */
 const KEYS_PER_REQUEST = 100;
 /**
- * The target size of a page in `scan`. The number of keys to request is estimated again from each page, because values later in the range
- * can be much larger.
+ * The target size of a page in `scan`. Value sizes can vary widely within a range, so `scan` uses each page to estimate how many keys to
+ * request for the next page.
  */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
@@ -43,7 +45,7 @@ const PAGE_NAMES_MAX = 10_000;
  * smaller range.
  */
 const COUNTED_KEYS_MAX = 50_000;
-/** etcd's error texts (api/v3rpc/rpctypes/error.go) after which the same request can succeed in smaller parts. */
+/** Matches etcd's errors for a request that is too large, and that can succeed if it is split up. Source: api/v3rpc/rpctypes/error.go. */
 const TOO_LARGE = /too many operations|request is too large/;
 const LEASE_GONE = /requested lease not found/;
 const NO_SPACE = /database space exceeded/;

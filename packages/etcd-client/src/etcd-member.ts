@@ -111,10 +111,10 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Rejects an endpoint that is a gRPC proxy with `--namespace`. Such a proxy strips its prefix from watch events, but passes snapshots
-   * through unchanged. The check sends a comparison without a key, which etcd rejects (v3rpc/key.go, checkTxnRequest). The proxy fills in
-   * its prefix as the key (client/v3/namespace/kv.go), so the request succeeds only through such a proxy. The check writes nothing, and
-   * works on an empty cluster.
+   * Rejects an endpoint that is a gRPC proxy with `--namespace`. This kind of proxy strips its prefix from watch events, but passes
+   * snapshots through unchanged. To detect the proxy, the check sends a transaction that compares an empty key. etcd itself rejects that
+   * request (v3rpc/key.go, checkTxnRequest). The proxy adds its prefix to the empty key (client/v3/namespace/kv.go), so the request
+   * succeeds only through the proxy. The check writes nothing, and works on an empty cluster.
    * @throws EtcdOpsError ETCD_NAMESPACED, or an error such as ETCD_UNREACHABLE if the check could not be made.
    */
   async requireWholeKeySpace(options: CallOptions = {}): Promise<void> {
@@ -146,9 +146,9 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Checks whether the cluster still has the state at `revision`. `ok` means that the compact revision is not above `revision`. The read is
-   * linearizable, so the result holds for every member. That matters if one address leads to several members, and a watch reaches a
-   * different member than this read.
+   * Checks whether the cluster can still be read at `revision`. `ok` means that the compact revision is not above `revision`. The read is
+   * linearizable, so the result holds for every member. This matters if several members share one address, because a later watch may
+   * connect to a different member.
    */
   async readAt(revision: number, options: CallOptions = {}): Promise<'ok' | 'compacted'> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true, revision });
@@ -193,8 +193,9 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Tests the permission for HashKV, Snapshot and Defragment without the cost of these calls. It requests the hash of a future revision:
-   * etcd first checks the permission, which is the same for all three calls, and then rejects the revision (mvcc/hash.go).
+   * Tests the permission for HashKV, Snapshot and Defragment without running these expensive calls. All three calls need the same
+   * permission. The test requests the hash of a future revision, which is cheap because etcd checks the permission and then rejects the
+   * revision (mvcc/hash.go).
    * @throws EtcdOpsError ETCD_AUTH.
    */
   async tryMaintenanceRight(options: CallOptions = {}): Promise<void> {
@@ -271,13 +272,15 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Reads the auth status. The call causes a raft proposal on all members, so poll it rarely. Before etcd 3.7 it needs the role `root`.
-   * Returns undefined if any member may run etcd 3.4, which does not have this call. During an upgrade, a 3.4 member panics when it applies
-   * this proposal from a newer member (etcdserver/apply.go), and again at every restart.
+   * Reads the auth status. The call causes a raft proposal on all members, so poll it rarely. Before etcd 3.7 it needs the role `root`. If
+   * any member may run etcd 3.4, which does not have this call, the method returns undefined without calling etcd. During an upgrade, a
+   * newer member could propose the call to a 3.4 member. The 3.4 member would panic when applying the proposal (etcdserver/apply.go), and
+   * again at every restart.
    */
   async authStatus(options: CallOptions = {}): Promise<AuthStatusAnswer | undefined> {
     const open = (endpoint: string): EtcdMember => new EtcdMember(endpoint, this.#access);
-    // The versions are read for each call, because the cluster at this address may since have been restored as etcd 3.4.
+    // Read the members' versions again for each call. The cluster at this address may have been replaced by a restored cluster that runs
+    // etcd 3.4.
     if (!(await hasNoMemberBefore35(this, this.#access, open, options))) return undefined;
     try {
       return decodeAuthStatus(await this.#call('Auth', 'AuthStatus', EMPTY_REQUEST, options));

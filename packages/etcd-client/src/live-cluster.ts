@@ -6,15 +6,16 @@ import type { FoundKey } from './wire/key-responses.ts';
 type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
 
 /**
- * Maximum pause between two reads, the same as between the transactions of an undelete. With a distant etcd, network latency already spaces
- * out the requests.
+ * Maximum pause between two reads. An undelete uses the same limit between its transactions. If etcd is far away, network latency already
+ * spaces out the requests.
  */
 const REST_MS_MAX = 5;
 /** Maximum number of values per page. On two cores, a page of 1,000 values of 1 kB delayed other clients' writes by about 10 ms. */
 const PAGE_VALUES_MAX = 250;
 
 /**
- * Adapts an etcd client (`keys`) to `TargetStore`, through which undelete reads a live cluster and writes keys back. Reads are throttled.
+ * Wraps an etcd client (`keys`) in the `TargetStore` interface. An undelete uses that interface to read a live cluster and to write
+ * restored keys. Reads are throttled.
  */
 export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetStore {
   return {

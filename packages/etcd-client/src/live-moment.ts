@@ -93,7 +93,8 @@ export class LiveMoment implements Moment {
 
   async *#pages(range: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
     if (range.descending !== true) return yield* this.#ascending(range, keysOnly);
-    // In descending order, etcd reads the whole range for each page. So the keys are read in ascending order and reversed here.
+    // Read the keys in ascending order and reverse them here. If descending order were requested, etcd would read the whole range for each
+    // page.
     const keys: Buffer[] = [];
     const found: KeyValue[] = [];
     for await (const pair of this.#ascending(range, true)) {

@@ -22,7 +22,7 @@ export interface EtcdProcess {
 interface LocalMember {
   port: string;
   loopbacks: string[];
-  /** The etcd processes that were found. The list may be empty, because our systemd units hide the processes of other users. */
+  /** The etcd processes that were found. The list may be empty, because the systemd units of etcd-ops hide the processes of other users. */
   processes: EtcdProcess[];
 }
 
@@ -53,8 +53,8 @@ async function resolveLoopbacks(host: string): Promise<string[]> {
 }
 
 /**
- * Checks whether an address belongs to this host by binding to it. `networkInterfaces` cannot be used, because our systemd units forbid the
- * netlink socket that it needs.
+ * Checks whether an address belongs to this host by binding to the address. Node's `networkInterfaces` cannot be used, because it needs a
+ * netlink socket, which the systemd units of etcd-ops forbid.
  */
 async function canBind(address: string, family: number): Promise<boolean> {
   await using socket = createSocket(family === 6 ? 'udp6' : 'udp4');

@@ -28,8 +28,8 @@ export type MemberDisk =
   /** The disk was measured. `wal` is set if the WAL is on a separate file system. */
   | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
   /**
-   * A disk could not be measured, because its directory is inaccessible or it reports no size. This applies to the disk of the data
-   * directory, and to a disk that seems to hold the WAL.
+   * The disk of the data directory, or a disk that seems to hold the WAL, could not be measured. Either the directory is inaccessible, or
+   * the disk reports no size.
    */
   | { kind: 'unmeasurable'; path: string; guess?: FolderRoom | undefined }
   /** The data directory was not found. `guess` is the fullest disk that may hold the data. */
@@ -54,8 +54,9 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Prefer the directories from the member's flags, which are always current, but only if they exist here. They may be paths inside a
-  // container, or may contain a symlink that is hidden under an inaccessible directory. The recorded directories are then tried first.
+  // Prefer the directories from the member's flags, because the flags are always current. Those paths may not exist for this process: they
+  // may be inside a container, or pass through a symlink in an inaccessible directory. In that case, try the previously recorded
+  // directories first.
   const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
   const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
@@ -70,8 +71,8 @@ export async function readMemberDisk(
     ...(local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : []),
     ...(otherwise === undefined ? [] : [otherwise]),
   ];
-  // Guess the disk of the WAL from the file locks on this host. Skip /run: other programs keep their locks there, and it is so small that
-  // it would look like a nearly full disk.
+  // Use the file locks on this host to guess which disk holds the WAL. Skip /run, where other programs keep their locks. That file system
+  // is so small that it would look like a nearly full disk.
   const locked = (locks?.likelyWals ?? [])
     .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));

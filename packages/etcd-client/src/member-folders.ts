@@ -17,8 +17,8 @@ const DATABASE = /\/snap\/db$/;
 const WAL_FILE = /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 
 /**
- * Lists the members of a cluster that run on this host. Returns undefined instead of an empty list if none is found but this process may be
- * unable to see all processes.
+ * Lists the members of a cluster that run on this host. If no member is found and some processes may be hidden from this process, the
+ * result is undefined instead of an empty list.
  */
 export async function findLocalMembers(names: readonly string[]): Promise<MemberFolders[] | undefined> {
   const all = await readEtcdProcesses(hostPath('/proc'));
@@ -33,8 +33,8 @@ export async function findLocalMembers(names: readonly string[]): Promise<Member
 }
 
 /**
- * Returns the etcd processes with these member names. Processes in our own network namespace come first, because a container may run an
- * etcd with the same name and port.
+ * Returns the etcd processes with these member names. Processes in the caller's network namespace come first, because a container may run
+ * another etcd with the same name and port.
  */
 export async function processesNamed(names: readonly string[], all: readonly EtcdProcess[]): Promise<EtcdProcess[]> {
   const named = all.filter(({ name }) => name === undefined || names.includes(name));

@@ -51,7 +51,10 @@ export async function countOpenCalls(
   );
 }
 
-/** Fetches a member's metrics from its endpoint, or else from another port of this host whose metrics carry that member's id. */
+/**
+ * Fetches a member's metrics from its endpoint. If that fails, tries other ports on this host, and accepts metrics that contain the
+ * member's id.
+ */
 async function readMetrics(endpoint: string, tls: EtcdTlsAccess | undefined, memberId?: bigint): Promise<string> {
   const get = (url: string): Promise<string> =>
     getFromEtcd({ endpoint: url, tls, path: '/metrics' }, bodyOf).catch(() => '');

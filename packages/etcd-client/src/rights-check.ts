@@ -19,8 +19,9 @@ interface Trial {
 }
 
 /**
- * One cheap test call for each permission. LeaseLeases is not tested, because it takes etcd's lessor lock, and needs no permission beyond
- * that of the watch (read permission on the leased keys, as of 3.5.30). The lease with id 1 does not have to exist.
+ * One cheap test call for each permission. The calls use the lease id 1, which does not have to exist. LeaseLeases is not tested, because
+ * it takes etcd's lessor lock. As of etcd 3.5.30, it needs only read permission on the leased keys, which the test of the watch already
+ * covers.
  */
 const TRIALS: readonly Trial[] = [
   {

@@ -8,7 +8,10 @@ export interface Route {
   probe: () => Promise<'listens' | 'refuses' | 'silent'>;
 }
 
-/** The routes apply to the whole process, like a proxy setting, because clients also connect to the addresses that members advertise. */
+/**
+ * The registered tunnels. They apply to the whole process, like a proxy setting, because clients connect not only to the configured
+ * endpoints but also to the addresses that members advertise.
+ */
 const routes = new Map<string, Route>();
 
 /** Sends all connections to this URL through the route, until the result is disposed of. */

@@ -10,7 +10,10 @@ export interface SnapshotCandidate {
 
 /** The member from which to take a snapshot. */
 export interface SnapshotChoice extends SnapshotCandidate {
-  /** The snapshot has at least this revision. It comes from a linearizable read, or from the status of a stale member. */
+  /**
+   * A lower bound for the snapshot's revision. The value comes from a linearizable read, or from the member's status if the member is
+   * stale.
+   */
   headRevision: number;
   /** True if the member could not confirm that it is up to date, so the cluster may have newer revisions. */
   stale: boolean;
@@ -81,7 +84,9 @@ export async function membersInMajority(
   return [...byHash.values()].find(({ length }) => length >= majority) ?? [];
 }
 
-/** Explains why none of the members that answered may serve a snapshot; undefined when there is another reason. */
+/**
+ * Explains why none of the responding members may serve a snapshot. Returns undefined if the members' roles and alarms do not explain it.
+ */
 export function whyNoneMayServe(
   reached: readonly SnapshotCandidate[],
   alarms: readonly EtcdAlarm[],

@@ -43,8 +43,8 @@ export function endOfFailure(connection: EtcdConnection, error: unknown, signal:
 }
 
 /**
- * Reports the end of a watch to the caller. An error is reported in a later turn of the event loop. On a closed connection everything fails
- * within one turn, so a caller that reopens the watch immediately would otherwise starve all timers and sockets.
+ * Reports the end of a watch to the caller. An error is reported in a later turn of the event loop. On a closed connection, a new watch
+ * fails immediately. Without the delay, a caller that keeps reopening the watch would never yield to timers and sockets.
  */
 export function reportEnd(end: WatchEnd, resolve: (end: WatchEnd) => void): void {
   if (end.kind === 'error') setImmediate(() => resolve(end));

@@ -18,15 +18,18 @@ export interface QueuedResponse {
 }
 
 export interface SegmentLimits {
-  /** Revisions per segment. etcd sends up to 1,000 in one batch; with fewer, the rest of the batch would be discarded. */
+  /**
+   * The number of revisions that each parallel watch (segment) covers. etcd sends up to 1,000 revisions in one batch, so a smaller segment
+   * would discard the rest of the batch.
+   */
   segmentRevisions: number;
   /** The maximum number of segments that are being received or are waiting to be delivered. */
   segmentsMax: number;
   /** The maximum total size of the responses that are waiting to be delivered. */
   bytesMax: number;
   /**
-   * If at most this many revisions are left to catch up on, no further segments are opened, and the final live watch (the tail) fetches
-   * them.
+   * When no more than this many revisions are left to catch up on, no further parallel watches (segments) are opened. The final watch,
+   * which stays open for live events, fetches the remaining revisions.
    */
   tailRevisions: number;
 }

@@ -20,13 +20,13 @@ export interface SegmentedWatchOptions extends Omit<WatchOptions, 'fragment' | '
 const NOTHING = Buffer.alloc(0);
 
 /**
- * A watch that catches up quickly from a revision far in the past. etcd sends each watch id 1,000 revisions per 100 ms cycle, and in each
- * cycle it reads all outstanding revisions again under its store lock. So this class requests them as many short segments, each with its
- * own watch id. All watch ids are created at once, so that each cycle serves many of them and fewer cycles are needed. They share ONE gRPC
- * stream, so all segments come from the same member and cannot belong to diverged histories.
+ * A watch that catches up quickly from a revision far in the past. etcd serves lagging watches in cycles of 100 ms, and sends each watch id
+ * 1,000 revisions per cycle. In each cycle, etcd reads all outstanding revisions again under its store lock. To need fewer cycles, this
+ * class splits the revisions into many short ranges (segments), and watches them at the same time, each with its own watch id. All watch
+ * ids share ONE gRPC stream, so all segments come from the same member and cannot belong to diverged histories.
  *
- * The responses are put in order here, and the last id stays open for live events (the tail). The sink receives exactly what a plain watch
- * from the same revision would deliver.
+ * This class puts the responses in order. The last watch id (the tail) stays open for live events. The sink receives exactly what a plain
+ * watch from the same revision would deliver.
  */
 export class SegmentedWatch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -63,7 +63,7 @@ export class SegmentedWatch {
     else void this.#open();
   }
 
-  /** True once the segments have been delivered, and only the tail is left. */
+  /** True once the watch has caught up, so that only the watch id for live events (the tail) is still open. */
   get isAtTail(): boolean {
     return this.#queue.isTailOpen;
   }
@@ -116,9 +116,8 @@ export class SegmentedWatch {
   }
 
   /**
-   * Fails the call if requested data does not arrive in time. The timeout does not apply to the confirmation of a watch id, because etcd
-   * may send it late, between the events of other segments, and nothing is read during a pause. It applies only while data is requested and
-   * no byte arrives.
+   * Fails the call if data has been requested and no byte arrives in time. The timeout does not apply to etcd's confirmation of a new watch
+   * id. etcd may send that confirmation late, between the events of other watch ids, and this client reads nothing while it is paused.
    */
   #limitSilence(call: MessageCall): void {
     const { createTimeoutMs = this.#connection.requestTimeoutMs } = this.#options;
@@ -259,7 +258,10 @@ function copyOf(message: Buffer): Buffer {
   return copy;
 }
 
-/** Passes on only the rows of one segment. Rows beyond its end arrive again with the next segment. */
+/**
+ * Wraps a sink so that it receives only the events within one range of revisions (a segment). Later events are dropped, because they arrive
+ * again with the next segment.
+ */
 function clipped(sink: WatchSink, clip: { first: number; last: number; rows: number }): Pick<WatchSink, 'row'> {
   return {
     row(main, tombstone, value, lease) {

@@ -92,8 +92,8 @@ const defragSchema = z.strictObject({
   /** A member is skipped if defragmentation would free fewer bytes than this. */
   minReclaimBytes: bytesSchema.default(DEFRAG_GAIN_MIN.bytes),
   /**
-   * A member is skipped if defragmentation would free less than this percentage of its database file. The default is the maintainer's
-   * setting.
+   * A member is skipped if defragmentation would free less than this percentage of its database file. The default comes from the settings
+   * of the service that runs defragmentation (the maintainer).
    */
   minReclaimPercent: z.number().int().min(0).max(100).exactOptional(),
   /**
@@ -104,8 +104,8 @@ const defragSchema = z.strictObject({
 });
 
 /**
- * How much history etcd keeps. Older history is compacted every few minutes, but only after it has been uploaded. If both fields are set,
- * the one that keeps more history applies. Without this setting, compaction is left to etcd or Kubernetes.
+ * How much history etcd keeps. Every few minutes, etcd-ops compacts any older history that it has already uploaded. If both fields are set,
+ * the field that keeps more history applies. Without this setting, compaction is left to etcd or Kubernetes.
  */
 const compactionSchema = z
   .strictObject({
@@ -122,7 +122,7 @@ const compactionSchema = z
  * with a HashKV result that was recorded from the live cluster. The settings call a recorded hash a witness.
  */
 const proofSchema = z.strictObject({
-  /** The schedule on which the newest chains are restored into a temporary directory and hashed. */
+  /** The schedule of test restores. Each one restores the newest backups into a temporary directory, and hashes the result. */
   schedule: cronSchema.default(SPEC_DEFAULTS['proof.schedule']),
   enabled: z.boolean().default(true),
   /** Enables the consistency check, which compares each full snapshot with the deltas before it. */
@@ -145,7 +145,7 @@ function isWholeMultiple(larger: number, smaller: number): boolean {
   return larger > smaller && larger % smaller === 0;
 }
 
-/** Small deltas are merged into larger ones, so that a long chain is read from few objects. */
+/** Settings for merging small deltas into larger deltas, so that a restore has to download fewer objects. */
 const mergingSchema = z.strictObject({
   enabled: z.boolean().default(true),
   periodMs: periodMsSchema.default(300_000),
@@ -209,7 +209,10 @@ export const clusterSpecFields = z.strictObject({
   snapshots: snapshotsSchema.prefault({}),
   /** Without this setting, backups are not encrypted. */
   encryption: encryptionSpecSchema.exactOptional(),
-  /** Path of a file on the restorers with private keys for this cluster's backups. The restorers use it in addition to their own keys. */
+  /**
+   * Path of a file with private keys for this cluster's backups, on the hosts of the restore service. The service uses these keys in
+   * addition to its own keys.
+   */
   identityFile: pathSchema.exactOptional(),
   retention: retentionSchema.prefault({}),
   /** Secondary stores that receive copies of the backups. Each has its own retention policy. */
@@ -228,8 +231,9 @@ export const clusterSpecFields = z.strictObject({
   /** Maximum size of the backlog in NATS, in bytes. The watcher pauses capture at this limit. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
   /**
-   * Confirms that this cluster may take over a repository that holds a diverged history. The value is the id of the fence that blocks the
-   * cluster's backups, as shown by `status`. Only that fence is lifted.
+   * Confirms that this cluster may take over a repository whose backups have diverged from the cluster's history. Until then, a marker
+   * called a fence blocks the cluster's backups. Set this field to the fence's id, which `status` shows. Only the fence with that id is
+   * lifted.
    */
   takeOver: z.string().min(1).max(64).exactOptional(),
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */
@@ -242,7 +246,7 @@ export const clusterSpecFields = z.strictObject({
 });
 
 /**
- * Rejects a copy destination that is the cluster's primary store, because two retention policies would then delete from the same objects.
+ * Rejects a copy destination that is also the cluster's primary store, because two retention policies would then apply to the same backups.
  */
 export function checkClusterSpec(context: {
   value: Pick<z.infer<typeof clusterSpecFields>, 'store' | 'destinations'>;

@@ -11,7 +11,7 @@ export const consoleUserSchema = z.object({
   grants: z.array(
     z.object({
       role: z.enum(['viewer', 'reader', 'operator', 'admin']),
-      /** The labels that a cluster must have. Without them, the role applies to every cluster. */
+      /** Limits the user's role to the clusters that have these labels. If the field is absent, the role applies to every cluster. */
       clusters: z.record(z.string(), z.string()).exactOptional(),
       secrets: z.boolean().exactOptional(),
     }),

@@ -16,11 +16,14 @@ export const deletionAlarmSpecSchema = z.strictObject({
   percentMin: z.number().int().min(1).max(100).exactOptional(),
   /** Namespaces, CRDs and keys whose deletion raises no alarm. `*` matches any text. */
   ignore: z.array(z.string().min(1).max(1_024)).max(100).exactOptional(),
-  /** How long the state before the deletion is pinned. */
+  /** How long the revision before the deletion is pinned (protected from retention). */
   pinMs: periodMsSchema.exactOptional(),
-  /** Maximum number of pins that alarms keep at a time, or 0 for none. Alarms with a high weight may use up to twice this number. */
+  /**
+   * Maximum number of revisions that alarms may pin (protect from retention) at a time, or 0 for none. Severe alarms may pin up to twice
+   * this number.
+   */
   pinsMax: z.number().int().min(0).max(100).exactOptional(),
-  /** Maximum number of alarms per hour. Further deletions are only counted, unless they have a high weight. */
+  /** Maximum number of alarms per hour. Beyond this limit, only severe deletions raise an alarm, and the others are just counted. */
   alarmsPerHourMax: z.number().int().min(1).max(50).exactOptional(),
 });
 
@@ -123,7 +126,7 @@ export const standingAlarmsSchema = z.object({
 });
 export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
 
-/** Counts the keys that were deleted since `revision`. The count is compared with the live cluster when the count reaches `checkAt`. */
+/** Counts the keys that were deleted since `revision`. When the count reaches `checkAt`, it is compared with the live cluster. */
 const lossSchema = z.object({
   id: deletionIdSchema,
   revision: revisionSchema,
@@ -144,15 +147,18 @@ export const deletionWatchSchema = z.object({
   observedMs: z.number(),
   /** The key prefixes of the Kubernetes API servers in this etcd, such as `/registry`. */
   registries: z.array(z.string()),
-  /** The deltas up to `revision` that no deletion summary covers yet. They contain only routine deletions. */
+  /**
+   * The deltas up to `revision` for which no summary (an index of deletions) has been stored yet. They contain only routine deletions, such
+   * as expired leases.
+   */
   pending: z
     .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })
     .exactOptional(),
   /** Until this time, controllers may still be deleting the dependents of a deleted object. */
   cascadeUntilMs: z.number(),
   /**
-   * Some revisions of the last hour with their times, oldest first. An encrypted object cannot be read, so its creation revision is
-   * compared with these revisions to tell whether it was created recently.
+   * A sample of the last hour's revisions with their times, oldest first. The creation time of an encrypted object cannot be read. To tell
+   * whether the object was created recently, its creation revision is compared with this sample.
    */
   milestones: z.array(z.object({ revision: revisionSchema, atMs: z.number() })).exactOptional(),
   /** The namespaces and CRDs that are terminating. */
@@ -170,8 +176,8 @@ export const deletionWatchSchema = z.object({
         bytes: countSchema,
         isLikely: z.boolean(),
         /**
-         * For a CRD, which writes had the sizes that are typical of a deletion. `mark` means only the write that sets the
-         * deletionTimestamp. `answer` means that write and also the API server's follow-up write.
+         * For an encrypted CRD, the evidence of a deletion that the sizes of its writes give. `mark` means that one write had the typical
+         * size of setting the deletionTimestamp. `answer` means that the API server's follow-up write had its typical size too.
          */
         sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
@@ -193,7 +199,7 @@ export const deletionWatchSchema = z.object({
   ),
   /** The number of keys that each prefix has lost, in its newest deletion and in all recent deletions. */
   tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
-  /** The alarms, oldest first. `awaited` has the hashes of some deleted keys that do not exist again yet. */
+  /** The alarms, oldest first. `awaited` holds the hashes of some of the deleted keys that have not been recreated yet. */
   alarms: z.array(
     z.object({
       alarm: deletionAlarmSchema,
@@ -208,7 +214,10 @@ export const deletionWatchSchema = z.object({
       nodes: z.array(z.object({ key: z.string(), settings: z.array(z.string()) })).exactOptional(),
       /** Later deletions that match this pattern are added to this alarm's series. */
       pattern: z.string().exactOptional(),
-      /** The newest deletion that this alarm covers. A deletion that follows shortly in the same scope raises no new alarm. */
+      /**
+       * The newest deletion that this alarm covers. If another deletion follows shortly under the same prefix (`scope`), it raises no new
+       * alarm.
+       */
       last: z.object({ id: deletionIdSchema, scope: z.string(), atMs: z.number(), endMs: z.number() }).exactOptional(),
     }),
   ),

@@ -13,8 +13,8 @@ export const instanceSchema = z.object({
   /** The clusters that this instance cannot serve. Only the first few entries include the error, so that the record stays small. */
   unable: z.array(z.object({ cluster: nameSchema, since: isoTimeSchema, failure: failureSchema.exactOptional() })),
   /**
-   * The clusters that another instance cannot serve, but this instance can. This instance has checked its access after the other instance
-   * reported the problem.
+   * The clusters that this instance can serve although another instance cannot. A cluster is listed only if this instance checked its own
+   * access after the other instance reported the problem.
    */
   able: z.array(nameSchema),
   /** The consumers from which this instance pulls tasks. */

@@ -4,7 +4,7 @@ import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 /** A group of alerts. Alerts with the same group key are shown to users as a single alert. */
 const problemGroupSchema = z.object({
   key: z.string(),
-  /** It is false if the problems only have the same error or text, and may have separate causes. */
+  /** True if the problems share one cause. False if they merely have the same error or text, and may have separate causes. */
   isOneCause: z.boolean(),
   /** The store that causes the problems. */
   store: z.string().exactOptional(),
@@ -25,9 +25,12 @@ export const noticeSchema = z.object({
   manual: z.string(),
   /** The things that the problem affected when the alert was sent, such as the names of etcd members. */
   extent: z.array(z.string()),
-  /** The rank of the problem among those with the same cause. The alert is sent again if this number rises. */
+  /** Ranks this problem by impact among the problems with the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
-  /** The deduplication keys under which a paging service knows this alert, the current key last. If absent, `key` is used. */
+  /**
+   * The deduplication keys that were sent to a paging service for this alert. The last entry is the current key. If the field is absent,
+   * `key` is used.
+   */
   incidents: z.array(z.string()).exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
@@ -41,7 +44,7 @@ export type LoggedAlert = z.infer<typeof noticeSchema>;
 export const noticesSchema = z.object({ version: z.literal(1), notices: z.array(noticeSchema) });
 export type Notices = z.infer<typeof noticesSchema>;
 
-/** The lease that names the one scheduler that sends notifications. A released lease has no `holder`. */
+/** The lease that elects one scheduler to send notifications. A released lease has no `holder`. */
 export const senderLeaseSchema = z.object({ version: z.literal(1), holder: z.string().exactOptional() });
 export type SenderLease = z.infer<typeof senderLeaseSchema>;
 

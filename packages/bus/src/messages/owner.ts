@@ -13,7 +13,7 @@ const etcdFactsSchema = z.object({
         peerUrl: z.string().max(2_048).exactOptional(),
         /** The member's first client URL. */
         clientUrl: z.string().max(2_048).exactOptional(),
-        /** For a member that does not answer, this is when it last answered this watcher. */
+        /** If the member is not responding, the time at which it last responded to this watcher. */
         answeredAt: isoTimeSchema.exactOptional(),
         /** The member's etcd version. It is absent if the member does not answer. */
         version: z.string().max(64).exactOptional(),
@@ -25,7 +25,7 @@ const etcdFactsSchema = z.object({
         hangs: z.literal(true).exactOptional(),
         /** A member of another etcd cluster is running at this member's address. */
         foreign: z.literal(true).exactOptional(),
-        /** The member has not started yet, and has the address of a member that was removed. */
+        /** The member has not started yet, and reuses the address of a removed member. */
         replacement: z.literal(true).exactOptional(),
         /** The peer URLs at which the member actually runs, if they differ from `peerUrl`. */
         actualPeerUrls: z.array(z.string().max(2_048)).max(64).exactOptional(),
@@ -66,7 +66,7 @@ const etcdFactsSchema = z.object({
   certificate: z
     .object({ kind: z.string().max(64), endpoint: z.string().max(2_048), endsAt: isoTimeSchema })
     .exactOptional(),
-  /** The names of members that still form a majority, but that none of the configured endpoints reaches. */
+  /** The names of members that still form a majority, but that cannot be reached through any configured endpoint. */
   elsewhere: z.array(z.string().max(200)).max(64).exactOptional(),
   /**
    * The time since which no member has responded. While this field is set, the other fields show the result of the last successful poll.
@@ -80,7 +80,7 @@ export type EtcdFacts = z.infer<typeof etcdFactsSchema>;
 /** The state of a cluster's change capture. The watcher stores it each time it renews its ownership of the cluster. */
 export const captureFactsSchema = z.object({
   at: isoTimeSchema,
-  /** True while rows are being captured; otherwise `waitsFor` gives the reason. */
+  /** True while changes are being captured from etcd. If false, `waitsFor` gives the reason. */
   watching: z.boolean(),
   waitsFor: z.string().max(4096).exactOptional(),
   timeline: timelineSchema.exactOptional(),
@@ -90,11 +90,14 @@ export const captureFactsSchema = z.object({
   headRevision: revisionSchema.exactOptional(),
   /** The revision that etcd last reported, and when. It is updated even while capture is paused. */
   seen: z.object({ revision: revisionSchema, at: isoTimeSchema }).exactOptional(),
-  /** Time since the oldest uncaptured revision became known; 0 when all are captured. */
+  /**
+   * How long the watcher has known of a revision that it has not captured yet, counted for the oldest such revision. It is 0 when all
+   * revisions are captured.
+   */
   lagMs: z.number().int().min(0).exactOptional(),
   /** Number of lease TTLs being requested from etcd, if there are any. */
   ttlsAsked: z.number().int().min(0).exactOptional(),
-  /** Number of lease TTLs in the event stream that are not yet known to be in the repository, if there are any. */
+  /** Number of lease TTLs that were captured, but whose upload is not yet confirmed. The field is absent if there are none. */
   ttlsWaiting: z.number().int().min(0).exactOptional(),
   etcd: etcdFactsSchema.exactOptional(),
   /**
@@ -104,13 +107,13 @@ export const captureFactsSchema = z.object({
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
   /** The last long period without writes: when it ended, and etcd's revision during that period. */
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
-  /** How far the watcher's clock is ahead of the store's, while they differ by more than a minute. */
+  /** How far the watcher's clock is ahead of the backup store's clock. The field is set only if the clocks differ by more than a minute. */
   clockSkew: z.object({ host: z.string(), aheadSeconds: z.number().int() }).exactOptional(),
-  /** When the current series of failed capture sessions began. */
+  /** When the current series of failed attempts to capture changes began. */
   failingSince: isoTimeSchema.exactOptional(),
   /** When all full snapshots were found to be missing from the directory of a local repository. */
   repositoryGoneSince: isoTimeSchema.exactOptional(),
-  /** Why the last failed session ended. */
+  /** The error that ended the most recent failed attempt to capture changes. */
   failure: failureSchema.extend({ at: isoTimeSchema }).exactOptional(),
 });
 export type CaptureFacts = z.infer<typeof captureFactsSchema>;

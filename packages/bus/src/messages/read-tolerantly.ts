@@ -15,7 +15,10 @@ export interface Read<T> {
   unknown: readonly UnknownField[];
 }
 
-/** Maximum number of parse rounds. Removing an unknown field removes the fields inside it, so few rounds are enough for any document. */
+/**
+ * Maximum number of times that a document is parsed while its unknown fields are removed. A few times are enough for any document, because
+ * removing a field also removes all fields nested in it.
+ */
 const ROUNDS_MAX = 8;
 /** The version of all messages and documents, unless the caller passes another. */
 const VERSION = 1;
@@ -71,8 +74,8 @@ function inside(holder: unknown, key: PropertyKey): unknown {
 }
 
 /**
- * Puts the skipped fields back, so that updating a document preserves what a newer version added. A field is dropped if its parent was
- * removed, or if its parent is a list entry that has changed.
+ * Puts back the unknown fields that were skipped when a document was read. An update therefore preserves the fields that a newer version of
+ * etcd-ops added. A field is dropped if its parent was removed, or if its parent is a list entry that has changed.
  */
 export function withUnknown<T>(changed: T, before: Read<T>): unknown {
   const target = structuredClone(changed) as unknown;

@@ -1,7 +1,7 @@
 import { LEASE_MODES } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** Changes to the restored state, named like the flags of `etcd-ops restore`. Shared by requests and the task. */
+/** Options that modify the restored database, named like the flags of `etcd-ops restore`. Restore requests and restore tasks share them. */
 export const restoreChangesShape = {
   /**
    * What happens to leases:
@@ -34,8 +34,8 @@ export const restoreChangesSchema = z.strictObject(restoreChangesShape);
 export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
 
 /**
- * The task version that introduced each of these options. A task that uses an option gets at least that version, because an older worker
- * would ignore the option and restore the wrong data.
+ * The version of the task format that introduced each of these options. A task that uses an option is marked with at least that version, so
+ * that an older worker does not run the task. An older worker would ignore the option and restore the wrong data.
  */
 export const CHANGES_SINCE = {
   leases: 2,

@@ -24,7 +24,7 @@ export const databaseOutcomeSchema = z.object({
     .describe('what exceeds the quota, so that etcd will refuse writes: history or live-keys'),
 });
 
-/** How current the backups of the restored timeline are. */
+/** How recent the newest backups are in the history (timeline) that is being restored. */
 export const backupFreshnessSchema = z.object({
   backupsEnd: z.object({ revision: revisionSchema, at: z.string().nullable().describe('null if unknown') }),
   etcdLastSeen: z
@@ -35,9 +35,12 @@ export const backupFreshnessSchema = z.object({
 });
 export type BackupFreshness = z.infer<typeof backupFreshnessSchema>;
 
-/** What the planner decided that the request did not specify, such as the size of a revision bump. Plans and results both report it. */
+/**
+ * The values that etcd-ops chose because the restore request did not specify them, such as the size of a revision bump. They are reported
+ * both in the plan of a restore and in its result.
+ */
 export const restoreChosenShape = {
-  /** Time by which the revision had certainly been reached; absent when it was not recorded. */
+  /** The latest time at which etcd can have written the restored revision. It is absent if no time was recorded. */
   latestObserved: isoTimeSchema.exactOptional(),
   freshness: backupFreshnessSchema.exactOptional(),
   /** The deletion found for `beforeDelete`. */

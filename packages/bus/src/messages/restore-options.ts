@@ -15,8 +15,8 @@ const dataDirsSchema = z
 type DataDirs = { member: string; dataDir: string; walDir?: string }[];
 
 /**
- * Rejects conflicting directories when the request is validated. Otherwise the restore might fail only half an hour later, on the
- * restorer's host.
+ * Rejects conflicting directories when the request is validated. Without this check, the conflict might be noticed only half an hour later,
+ * on the host that runs the restore.
  */
 function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$ZodRawIssue[] }): void {
   const members = new Set<string>();
@@ -39,8 +39,8 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
 }
 
 /**
- * Options for the files that start each member, such as a systemd unit. Except for `startFiles`, the paths are only written into those
- * files: they belong to the members' hosts, and the restorer does not open them.
+ * Options for generating the files that start each etcd member, such as a systemd unit. Except for `startFiles`, these paths refer to the
+ * members' hosts. The restore service only copies them into the generated files, and does not open them.
  */
 const startFilesShape = {
   /** The directory in which the restorer creates a folder of start files for each member. */

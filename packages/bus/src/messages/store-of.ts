@@ -42,8 +42,8 @@ export function mistakenFolders(
 }
 
 /**
- * Returns a copy of a spec with a different primary store. If the spec lists that store as a copy destination, the entry is removed. This
- * happens when the spec was read from a copy destination, because it was written for the original primary store.
+ * Returns a copy of a cluster's spec with `store` as its primary store. If the spec also lists `store` as a copy destination, that entry is
+ * removed. A spec that was read from a copy destination has such an entry, because the spec still describes the original setup.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
   const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));

@@ -27,8 +27,8 @@ const NATS_PAUSE_MS = 1_000;
 const NATS_TRIES_MAX = 60;
 
 /**
- * Maximum number of attempts, which may depend on the task and on the last finished task of its kind. With Infinity, the task stays in the
- * queue after any error.
+ * The maximum number of attempts at a task. It may be a function of the task and of the last finished task of the same kind. If the maximum
+ * is Infinity, the task stays in the queue after any error.
  */
 export type AttemptsMax = number | ((lastDone: LastDone | undefined, task: Task) => number);
 
@@ -60,7 +60,7 @@ interface Received<K extends Task['kind']> {
   cancel: CancelWatch;
 }
 
-/** The next attempt at a task, with the records from before it. */
+/** The next attempt at a task, together with the records that were read before the attempt. */
 interface NextAttempt {
   attempt: number;
   earlier: AttemptState | undefined;
@@ -75,13 +75,13 @@ const BUS_RETRY_MS = 1_000;
  */
 const HAND_OVER_MS = 500;
 /**
- * The maximum number of redeliveries during which a task is left to its first worker, which may still be running it. At 30 s per
- * redelivery, this is one hour.
+ * A task may be redelivered while its original worker is still running it. Other workers leave the task alone for up to this many
+ * redeliveries. At 30 s per redelivery, this is one hour.
  */
 const ORPHAN_REDELIVERIES_MAX = 120;
 /**
- * Redelivery delay of a task from a newer version. The task is left to newer workers for half an hour, which is the time allowed for an
- * upgrade.
+ * The delay before a task is redelivered if a newer version of etcd-ops queued it. Workers of this version leave the task to upgraded
+ * workers for half an hour, which is the time allowed for an upgrade.
  */
 const NEWER_RETRY_MS = 15_000;
 const NEWER_DELIVERIES_MAX = 120;
@@ -148,7 +148,7 @@ export class TaskRunner<K extends Task['kind']> {
       if (end === 'returned') return;
       if (end === 'cancelled') return await this.#endCancelled(received, next.attempt);
       if (end !== 'granted') return await this.#giveUp(delivery, task, next.attempt, end);
-      // A second delivery of the task may have run in the meantime.
+      // Read the records again. The queue may have delivered the task a second time, and that delivery may have run while this one waited.
       next = await this.#prepare(received);
     }
     if (next !== undefined) await this.#work(received, next, claim);
@@ -187,9 +187,9 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   /**
-   * Reads the record of a task's attempts. No attempt begins while the record says that the task is waiting. So all deliveries since the
-   * wait began are counted as `released`, and not as attempts. This correction is needed because old servers also count a delivery to the
-   * pull request of a worker that has stopped (nats-io/nats-server, pull request 5338).
+   * Reads the record of a task's attempts, and corrects its count of `released` deliveries (those that were not attempts). Old NATS servers
+   * count a delivery even if the worker that requested it has stopped (nats-io/nats-server, pull request 5338). No attempt begins while the
+   * record says that the task is waiting, so every delivery since the wait began is counted as `released`.
    */
   async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
     const found = await this.#records.takeOverAttempts(task);
@@ -276,7 +276,10 @@ export class TaskRunner<K extends Task['kind']> {
     await this.#finish(received, done, next);
   }
 
-  /** Decides whether the error of a handler counts as a failed attempt. `outage` is set if the task was preempted. */
+  /**
+   * Decides whether the error of a handler counts as a failed attempt. `outage` is set if the task was aborted because its store is
+   * unreachable.
+   */
   async #settleError(
     received: Received<K>,
     { attempt, earlier, before }: NextAttempt,
@@ -284,12 +287,12 @@ export class TaskRunner<K extends Task['kind']> {
   ): Promise<void> {
     const { delivery, task, cancel } = received;
     const { abortSignal, stopSignal, needs, onEvent } = this.#options;
-    // If the process is stopping, wait until this service is stopped too. Services are stopped one after another, and this service would
-    // immediately restart a task that was returned to the queue earlier.
+    // A stopping process stops its services one after another. Wait until this service has been told to stop, before returning the task to
+    // the queue. Otherwise this service would pull the task and start it again at once.
     const isStopping = isEtcdOpsError(error, 'CANCELLED') && error.facts['stopping'] === 'process';
     if (isStopping && !stopSignal.aborted) await once(stopSignal, 'abort');
-    // Read the attempts again. While this worker ran the task, other workers may have received it, left it to this worker, and updated the
-    // record.
+    // Read the record of attempts again, because it may have changed. While this worker ran the task, the queue may have redelivered the
+    // task to other workers, which update the record without running the task.
     const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
     // Another worker may have received the same task before this worker wrote anything, and may have finished first. The task is then
     // returned to the queue, and its next delivery finds that worker's result.
@@ -369,8 +372,8 @@ export class TaskRunner<K extends Task['kind']> {
   #attemptsMax(lastDone: LastDone | undefined, task: Task): number {
     const { attemptsMax } = this.#options;
     const usual = typeof attemptsMax === 'number' ? attemptsMax : attemptsMax(lastDone, task);
-    // A task that the scheduler has queued as a retry gets only one attempt. The scheduler retries such tasks itself, so that the queue is
-    // free for user requests between the attempts.
+    // If the scheduler queued this task as a retry, allow only one attempt. The scheduler queues any further retry itself, which leaves the
+    // queue free for user requests between the attempts.
     return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
   }
 
@@ -461,8 +464,8 @@ export class TaskRunner<K extends Task['kind']> {
 }
 
 /**
- * Retries a NATS operation until it succeeds, as long as there is a connection. Such an operation usually fails only because of a short
- * leader election in NATS. Returning the task to the queue instead would use up one of its attempts. Without a connection, the queue
+ * Retries a NATS operation as long as there is a connection. A NATS operation usually fails only because of a short leader election.
+ * Returning the task to the queue instead of retrying would use up one of the task's attempts. If the connection is lost, the queue
  * redelivers the task to another worker.
  * @throws the last error
  */

@@ -8,17 +8,17 @@ import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 // These rules always hold:
 // - At most `concurrencyMax` tasks run at once, and larger tasks have lower limits. This bounds memory and disk use, and leaves slots for
 //   small tasks. If scheduled tasks occupy all slots of the smallest size limit, one user request may exceed that limit. Otherwise the
-//   request would be stuck when the stores of all those tasks become slow at once.
-// - The last slots of each limit are reserved. A task does not get a reserved slot if its cluster already has a slot, or if its store
-//   already has at least as many slots as are still free. Nor does a scheduled task of a cluster that was recently slow. If there is only
-//   one cluster or store, nothing is reserved for others.
+//   request would be stuck if the backup stores of all the scheduled tasks became slow at once.
+// - Under each limit, the last few free slots are reserved. A task gets no reserved slot in three cases: its cluster already has a slot,
+//   its store already has at least as many slots as are still free, or it is a scheduled task of a cluster that was recently slow. If
+//   there is only one cluster or store, nothing is reserved for other clusters or stores.
 // - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
 //   task needs the slot.
 
 export interface SlotLimit {
   /** Maximum number of concurrent tasks. */
   concurrencyMax: number;
-  /** How many of these slots are kept for other clusters and stores; default: none. */
+  /** How many of the slots are reserved, so that one cluster or one store cannot occupy them all. The default is none. */
   reserved?: number;
 }
 
@@ -28,8 +28,8 @@ export interface SlotOptions extends SlotLimit {
   /** If set, a task starts alongside other tasks only if there is enough free disk space for all of them. */
   usesDisk?: boolean;
   /**
-   * The memory available to all tasks, and a function that estimates a task's need from its size. A task gets at most half of the remaining
-   * memory, so that a smaller task still fits.
+   * The memory available to all tasks, and a function that estimates how much memory a task of a given size needs. A task gets at most half
+   * of the remaining memory, so that a smaller task still fits.
    */
   memory?: { bytesMax: number; needOf: (taskBytes: number) => number };
   /** Whether the fleet has more than one cluster, and more than one store; default: both. */
@@ -60,12 +60,13 @@ export interface SlotDemand {
   isRequested: boolean;
   createdMs: number;
   obstacle: () => Obstacle | undefined;
-  /** Measures the size of the task. It is called at most once, and only if the size decides whether some task may start. */
+  /** Measures the size of the task. It is called at most once, and only if the size is needed to decide which tasks may start. */
   measure: () => Promise<TaskSize>;
 }
 
 /**
- * A task's position in the waiting line, which becomes a slot when the task may run. Disposing the claim releases the position or the slot.
+ * A task's request for a slot (permission to run). The request waits in line until the task gets the slot. Disposing of the request removes
+ * it from the line, or frees the slot.
  */
 export interface SlotClaim extends Disposable {
   readonly granted: Promise<void>;
@@ -103,17 +104,20 @@ interface Usage extends SlotLimit {
 
 const REVIEW_MS = 500;
 /**
- * A task is slow if it takes longer than `afterMs` plus a second per megabyte. Its cluster then counts as slow for ten minutes, or until
- * one of its tasks is fast.
+ * A task is considered slow if it takes longer than `afterMs` plus one second per megabyte. The task's cluster is then considered slow for
+ * ten minutes, or until another task of that cluster finishes quickly.
  */
 const SLOW = { afterMs: 5_000, bytesPerMs: 1_000, remembersMs: 600_000 };
-/** This share of the memory is reserved. Slow clusters, and stores that already have a slot, cannot use it. */
+/**
+ * The fraction of the memory that is held in reserve. A task cannot use the reserve if its cluster was recently slow, or if its store
+ * already has a running task.
+ */
 const MEMORY_RESERVED = 1 / 3;
 /** A task needs disk space for two copies of a database: the original, and the compressed or rewritten copy. */
 const COPIES_ON_DISK = 2;
 /**
- * A task that has run longer than this keeps retrying an unreachable store until another task needs its slot, so that a short outage does
- * not abort a long upload.
+ * Once a task has run for this long, an unreachable store does not abort it, so that a short outage does not end a long upload. The task
+ * keeps retrying until another task needs its slot.
  */
 const YOUNG_MS = 30_000;
 /** Some calls to a store cannot be aborted, so a preempted task loses its slot after this time even if it has not returned. */
@@ -212,7 +216,10 @@ export class TaskSlots {
     for (const entry of this.#running) void this.#preemptInOutage(entry);
   }
 
-  /** Prefers requests, then clusters that were not slow, then the store with the fewest slots, then the oldest task. */
+  /**
+   * Chooses the next task to start. The criteria, in order, are: user requests, clusters that were not recently slow, the store with the
+   * fewest running tasks, and the oldest task.
+   */
   #chooseNext(ready: Iterable<Entry>): Entry | undefined {
     const usages = this.#usages();
     const slotsOf = ({ store }: Entry): number => usages[0]!.byStore.get(store) ?? 0;
@@ -242,8 +249,8 @@ export class TaskSlots {
         usage.running++;
         usage.hasRequest ||= entry.isRequested;
         usage.clusters.add(entry.cluster);
-        // Do not count a slow task against its store. The cause may be the cluster's etcd, and the other clusters that use the same store
-        // must not suffer from it.
+        // Do not count a slow task towards its store's share of the slots. The slowness may be caused by the cluster's etcd, and must not
+        // delay other clusters that use the same store.
         if (!this.#isDemoted(entry)) usage.byStore.set(entry.store, (usage.byStore.get(entry.store) ?? 0) + 1);
       }
       return usage;
@@ -322,7 +329,9 @@ export class TaskSlots {
     return untilMs !== undefined && untilMs > monotonicMs(this.#clock);
   }
 
-  /** Returns whether the task counts as slow. For a user's request only the current measurement counts, and not earlier slow tasks. */
+  /**
+   * Returns whether the task is treated as slow. A user's request is judged only by its own measurement, regardless of earlier slow tasks.
+   */
   #isDemoted(entry: Entry): boolean {
     return entry.isSilent === true || (!entry.isRequested && this.#isSlow(entry));
   }

@@ -5,8 +5,8 @@ import type { Bus } from '../connection.ts';
 import { TASK_SUBJECTS, TASKS_STREAM } from '../names.ts';
 
 /**
- * Number of checks that must agree before tasks count as unreachable. A single check can be wrong, because the consumer and the queue are
- * read one after the other while tasks come and go.
+ * How many checks must agree before the worker concludes that some queued tasks will never be delivered. A single check can be wrong,
+ * because tasks are added and removed between reading the consumer and reading the queue.
  */
 const POLLS = 3;
 const POLL_PAUSE_MS = 200;
@@ -54,17 +54,17 @@ async function checkOnce(
   if (consumer.delivered.stream_seq > state.last_seq) return indexOutlivesTail(bus) ? 'unreadable' : 'forgotten';
   if (oldest === undefined) return undefined;
   if (oldest.seq <= consumer.ack_floor.stream_seq) return 'forgotten';
-  // Every task in a work queue should be either pending or delivered, so any surplus task was forgotten by the consumer. Tasks come and go
-  // during this check, so the consumer is read a second time. Each task that the queue counted between the two reads was delivered before
-  // the first read, was delivered since, or is pending now.
+  // Every task in a work queue should be either pending or delivered. If the queue has more tasks than that, the consumer has forgotten
+  // some. Tasks are added and removed during this check, so read the consumer a second time. A task that the queue counted between the two
+  // reads must be in one of three groups: delivered before the first read, delivered since then, or still pending.
   const later = await jsm.consumers.info(TASKS_STREAM, durable);
   const deliveredSince = later.delivered.consumer_seq - consumer.delivered.consumer_seq;
   return stored <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';
 }
 
 /**
- * Returns whether the server is nats-server 2.9 or older. Such a server trusts its index of deletions even when the index is newer than its
- * messages.
+ * Returns whether the server is nats-server 2.9 or older. These versions trust their index of deleted messages even if the index is newer
+ * than the stored messages.
  */
 function indexOutlivesTail(bus: Bus): boolean {
   return /^2\.\d\./.test(bus.nc.info?.version ?? '');

@@ -13,8 +13,9 @@ export interface DoneWork {
 const REMEMBERED_MAX = 1_000;
 
 /**
- * Tracks the work of this process whose result has not been reported to NATS yet. If such a task is redelivered, its result is reported or
- * the running work continues. The work is not repeated. For a restore, repeating the work would not even be possible.
+ * Tracks the tasks that this process has started, but whose results it has not yet reported to NATS. If the queue redelivers one of these
+ * tasks, the process reports the existing result, or lets the running work continue. The work is never repeated, which for a restore would
+ * be impossible.
  */
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
@@ -28,8 +29,8 @@ export class UnreportedWork {
   }
 
   /**
-   * Counts a redelivery of a task that another delivery is still running, and returns the number of such redeliveries. The queue's own
-   * delivery count cannot be used, because it also includes deliveries in which the task only waited.
+   * Records that the queue redelivered a task that is still running, and returns how often that has happened. The queue's own delivery
+   * count cannot be used, because it also includes deliveries in which the task only waited.
    */
   countLeft(task: Task): number {
     const count = (this.#deliveriesWhileRunning.get(keyOf(task)) ?? 0) + 1;
@@ -43,8 +44,8 @@ export class UnreportedWork {
   }
 
   /**
-   * Searches for work that other processes have done on the task. Two deliveries of a task can arrive together, and a search may lock what
-   * it reads. So only the first delivery searches, and the second delivery gets the result `working`.
+   * Searches for work that other processes have done on the task. The queue can deliver a task twice at almost the same time, and a search
+   * may lock the data that it reads. So the search runs only for the first delivery. For the second delivery, the result is `working`.
    */
   async search<Found>(task: Task, find: () => Promise<Found>): Promise<Found | 'working'> {
     const key = keyOf(task);

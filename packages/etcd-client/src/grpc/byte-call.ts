@@ -20,8 +20,8 @@ export interface ByteCallOptions extends CallHead {
   /** The timeout for the TCP connection and the TLS handshake together. */
   connectTimeoutMs: number;
   /**
-   * The request message of a call that sends only one, without gRPC's length prefix. If it is undefined, messages are sent later with
-   * `send`.
+   * The request message, without gRPC's length prefix, for a call that sends a single message. If this field is undefined, messages are
+   * sent later with `send`.
    */
   request: Buffer | undefined;
   /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
@@ -149,9 +149,9 @@ export class ByteCall {
   }
 
   /**
-   * Frees the previous read buffer. Each socket read has its own buffer of up to 64 KiB, and its DATA frames are views of that buffer,
-   * delivered in order. So when a chunk from a new buffer arrives, the previous buffer is not needed any more. Leaving these buffers to the
-   * garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
+   * Frees the previous read buffer. Each socket read has its own buffer of up to 64 KiB. The HTTP/2 DATA frames from that read point into
+   * the buffer, and are delivered in order. So when a chunk from a new buffer arrives, the previous buffer is not needed any more. Leaving
+   * these buffers to the garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
    */
   #freeBefore({ buffer }: Buffer): void {
     const before = this.#readInto;
@@ -165,8 +165,8 @@ export class ByteCall {
   }
 
   /**
-   * Handles the closing of the stream or its connection. Node.js reports CANCEL for a stream whose connection closed, so the connection is
-   * checked first.
+   * Handles the closing of the stream or its connection. The method checks the connection first, because Node.js reports a closed
+   * connection as a cancelled stream (CANCEL).
    */
   #closed(): void {
     if (this.#ended) return;

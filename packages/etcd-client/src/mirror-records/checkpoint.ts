@@ -16,15 +16,15 @@ const checkpointSchema = z.object({
   /** The target has every change of the source up to this revision. */
   revision,
   /**
-   * How many rows of the next revision have been written, if that revision was too large for one transaction. 0 means that the number is
-   * unknown, so the whole revision is written again.
+   * Set if the next revision was too large for one transaction and is partly written. It is the number of that revision's puts and
+   * deletions that the target already has. 0 means that the number is unknown, so the whole revision is written again.
    */
   part: revision.exactOptional(),
   /** Set while all keys of the source are being copied at `revision`. Until the copy ends, the target has a mix of new and old keys. */
   copying: z.literal(true).exactOptional(),
   /**
-   * Set during a full copy. It is the position in the source that the target had reached before the copy began. Changes that the mirror
-   * skipped up to that position are also excluded from the copy.
+   * Set while all keys of the source are being copied. It is the source revision that the target had reached before the copy began. If the
+   * mirror skipped any changes up to that revision, the copy excludes them too.
    */
   skippedUpTo: z.object({ timeline, revision }).exactOptional(),
   /**
@@ -34,7 +34,7 @@ const checkpointSchema = z.object({
   mustCompare: z.literal(true).exactOptional(),
   /** When the source had reached `revision`, in milliseconds since the epoch. */
   observedMs: z.number().int().min(0).exactOptional(),
-  /** A mirrored key that another client wrote at the target. It is set when the mirror stops for that reason. */
+  /** Set if the mirror stopped because another client wrote a mirrored key at the target. The value is that key. */
   changedKey: z.string().exactOptional(),
   /** The value of the last repair request (`Orders.repair`) that the mirror has carried out. */
   repaired: z.string().exactOptional(),
@@ -44,13 +44,13 @@ const checkpointSchema = z.object({
    */
   id: z.string().exactOptional(),
   /**
-   * Set if the target was created by a restore. It is the target's revision at which the restore wrote the first checkpoint. Any mirror
-   * records with a lower revision were restored from the source's data, and do not belong to this mirror.
+   * Set if the target cluster was created by a restore. It is the target's revision at which the restore wrote the first checkpoint. Mirror
+   * records with a lower revision came from the restored backup of the source, and do not belong to this mirror.
    */
   restoredAt: revision.exactOptional(),
   /**
-   * Set if the mirror process maintains a heartbeat key while it runs. Version 0.2 does not, so it is unknown whether such a process is
-   * running.
+   * Set if the mirror process maintains a heartbeat key while it runs. etcd-ops 0.2 writes no heartbeat, so a missing heartbeat does not
+   * show whether a mirror of that version is running.
    */
   givesSigns: z.literal(true).exactOptional(),
   /** The process that wrote this checkpoint. It lets a process distinguish its own transactions from those of another mirror process. */
@@ -64,15 +64,18 @@ const checkpointSchema = z.object({
 export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 const skipSchema = z.union([
-  /** Skips one revision. Without a `timeline`, it applies to whichever timeline the mirror follows. */
+  /**
+   * Skips one revision. `timeline` says in which history of the source, because revision numbers repeat after a restore. By default, the
+   * skip applies to the history that the mirror is following.
+   */
   z.object({ revision, timeline: timeline.exactOptional() }),
   /** Skips the deletions under this prefix that happened at the source before the skip was requested. */
   z.object({
     deletionsBelow: z.string(),
     beforeMs: z.number().int().min(0),
     /**
-     * The source's newest revision when the skip was requested. A time would not be enough, because a change can be captured long after it
-     * was made.
+     * The source's newest revision when the skip was requested. A timestamp would not be enough, because a change can be captured long
+     * after etcd committed it.
      */
     upTo: z.object({ timeline, revision }).exactOptional(),
   }),
@@ -90,9 +93,11 @@ const ordersSchema = z.object({
    * another comparison.
    */
   repair: z.string().exactOptional(),
-  /** The source revision at which the mirror is to stop and be promoted. `latest` means the newest revision. */
+  /**
+   * The source revision at which the mirror stops, and the target is handed over to clients (promoted). `latest` means the newest revision.
+   */
   promoteAt: z.union([revision, z.literal('latest')]).exactOptional(),
-  /** The timeline of `promoteAt`. The default is the timeline that the mirror follows. */
+  /** The history of the source (timeline) to which `promoteAt` refers. The default is the history that the mirror is following. */
   promoteTimeline: timeline.exactOptional(),
   /** When the mirror was promoted. Since then it has stopped, and clients may write to the target. */
   promotedMs: z.number().int().min(0).exactOptional(),

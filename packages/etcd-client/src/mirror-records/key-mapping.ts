@@ -48,7 +48,10 @@ export class KeyMapping {
     return startsWith(this.toPrefix, other.toPrefix) || startsWith(other.toPrefix, this.toPrefix);
   }
 
-  /** Whether the mirror would copy its own copies if the target were the source itself. */
+  /**
+   * Whether the two prefixes overlap. If they do, a mirror from a cluster into the same cluster would copy the keys that it has just
+   * written.
+   */
   get overlapsItself(): boolean {
     return startsWith(this.prefix, this.toPrefix) || startsWith(this.toPrefix, this.prefix);
   }
@@ -59,7 +62,8 @@ export class KeyMapping {
 }
 
 /**
- * Rejects a prefix that contains a wildcard. Call it only if no key has that prefix, which indicates that the user meant a pattern.
+ * Rejects a prefix that contains a wildcard. Call this function only if no key has the prefix, because that suggests that the user meant
+ * the wildcard as a pattern.
  * @throws EtcdOpsError USAGE
  */
 export function refusePattern(prefix: string, flag: string): void {

@@ -1,6 +1,6 @@
 import type { Clock } from '@etcd-ops/core';
 
-/** The share of the time that etcd may spend on our reads while an operator is waiting for a copy or a command. */
+/** The fraction of the time that etcd may spend on a mirror's reads while an operator is waiting for a copy or a command. */
 export const FOREGROUND_SHARE = 0.5;
 /** The share of the time that etcd may spend on the reads of a mirror's scheduled comparison, which runs in the background. */
 export const BACKGROUND_SHARE = 0.1;

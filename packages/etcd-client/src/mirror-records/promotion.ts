@@ -16,9 +16,10 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
 }
 
 /**
- * Returns whether a partly written revision must be rolled back, because the mirror is to stop before that revision or to skip it. A large
- * revision is mirrored in several transactions, and `part` is set while it is incomplete. The result is false if the mirror has skipped
- * earlier changes. A rollback resynchronises the target with the source, and would therefore apply those skipped changes too.
+ * Returns whether the mirror must roll back a revision that it has only partly written. A large revision is mirrored in several
+ * transactions, and `part` is set while the revision is incomplete. A rollback is needed if the mirror is told to skip that revision, or to
+ * stop before it. However, the result is false if the mirror has skipped earlier changes. A rollback resynchronises the target with the
+ * source, and would therefore apply those skipped changes too.
  */
 export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;
@@ -29,14 +30,14 @@ export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoin
 }
 
 /**
- * Returns whether the promotion revision is on a later timeline (a new history of the source, as after a restore). The mirror must then
- * read the backups, because the live event stream would reach the same revision number on the current timeline first.
+ * Returns whether the mirror is to stop at a revision on a later timeline (a new history of the source, as after a restore). The mirror
+ * must then read the backups. If it followed the live changes, it would first reach the same revision number on its current timeline.
  */
 export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
   return promoteTimeline > source.timeline;
 }
 
-/** Builds the error for a one-time mirror run whose backups do not reach the revision at which it is to be promoted. */
+/** Builds the error for a one-time run of a mirror, when the backups end before the revision at which the mirror was told to stop. */
 export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: `The mirror is set to be promoted at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, but the backups do not reach that state`,

@@ -3,9 +3,9 @@ import type { Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /**
- * Returns the skips that apply to a timeline. A skip is an operator's instruction to a mirror to omit one revision, or the deletions under
- * a prefix. Revision numbers repeat on a new timeline, so a skip names its timeline. Skips that older versions of etcd-ops stored name no
- * timeline.
+ * Returns the skips that apply to a timeline (one history of the source, between restores). A skip is an operator's instruction to a mirror
+ * to omit one revision, or the deletions under a prefix. Each skip names its timeline, because revision numbers repeat after a restore. The
+ * exception is a skip that an older version of etcd-ops stored.
  */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   return skips.flatMap((skip): Skip[] => {
@@ -23,7 +23,7 @@ export function lacksHead(skip: Skip): boolean {
   return !('revision' in skip) && skip.upTo === undefined;
 }
 
-/** Returns whether a skip can still affect changes that come after the mirror's checkpoint. */
+/** Returns whether an instruction to skip changes can still affect revisions that the mirror has not yet written. */
 export function liesAhead(
   skip: Skip,
   { revision, observedMs = 0 }: { revision: number; observedMs?: number | undefined },

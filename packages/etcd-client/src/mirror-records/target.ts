@@ -21,8 +21,8 @@ export interface TargetOptions {
   deadlineMs?: number | undefined;
   onRetry?: ((failure: RetryFailure) => void) | undefined;
   /**
-   * Called with the revision of each transaction that wrote keys. `repeated` lists the keys that an earlier attempt, whose response was
-   * lost, may also have written.
+   * Called with the revision of each transaction that wrote keys. If the response to an earlier attempt was lost, that attempt may have
+   * been applied too. `repeated` lists the keys of that attempt.
    */
   onWritten?: ((revision: number, repeated?: readonly Uint8Array[]) => void) | undefined;
 }
@@ -81,8 +81,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns the newest revision of the target that another client wrote between two of the mirror's checkpoints, or 0 if there is none.
-   * That write may have changed the mirrored range.
+   * Detects writes by other clients at the target, which may have changed the mirrored keys. Returns the newest revision that another
+   * client wrote between two of the mirror's checkpoints, or 0 if there is none.
    */
   get othersRevision(): number {
     return this.#othersRevision;
@@ -111,8 +111,8 @@ export class MirrorTarget {
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
     // The revision of a target decreases if the target was restored.
     this.#othersRevision = Math.min(this.#othersRevision, revision);
-    // Ignore instructions that are older than the restore that created this target. They were restored from the source, which may once have
-    // been a mirror target itself. The mirror's first run deletes them.
+    // If this target was created from a backup of the source, ignore mirror instructions that came with that backup. They can exist because
+    // the source may once have been a mirror target itself. The mirror deletes them on its first run.
     const isCurrent = orders !== undefined && orders.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
     this.#orders = isCurrent ? decodeOrders(orders.key, orders.value) : NO_ORDERS;
     this.#ordersRevision = orders?.modRevision ?? 0;
@@ -179,8 +179,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Writes changes without advancing the checkpoint. This is used while whole states are compared, when the order of writes does not
-   * matter.
+   * Writes changes without advancing the checkpoint. The mirror uses this method while it compares all keys of the source and the target,
+   * because the order of writes does not matter then.
    */
   async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
     // Compute the transaction's conditions once, before the first attempt. A retry then fails if the checkpoint has changed in the

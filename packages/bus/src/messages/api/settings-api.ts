@@ -11,8 +11,8 @@ export const settingsAnswerSchema = z.object({
   /** The directories under which the answering restorer may write restores. */
   restoreRoots: z.array(z.string()),
   /**
-   * The etcd members that have a running restorer pool with the member's name. This is the case when each member's host runs a restorer.
-   * The field is present only if there are several such members.
+   * The etcd members that have a restore service running in a worker pool named after the member. This is the case when each member's host
+   * runs its own restore service. The field is present only if at least two members qualify.
    */
   memberPools: z.array(nameSchema).max(64).exactOptional(),
   settings: z.array(

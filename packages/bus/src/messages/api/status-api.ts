@@ -15,7 +15,7 @@ export const statusRequestSchema = z.strictObject({
   limit: z.number().int().min(1).exactOptional(),
   /** The value of `next` from the previous page. */
   after: nameSchema.exactOptional(),
-  /** Asks only for the verdict and `lines`. */
+  /** Limits the reply to the overall verdict and one summary line per cluster (`lines`). */
   short: z.boolean().exactOptional(),
 });
 export type StatusRequest = z.infer<typeof statusRequestSchema>;
@@ -71,7 +71,10 @@ const verdictSchema = z.object({
 export type Verdict = z.infer<typeof verdictSchema>;
 
 export const statusAnswerSchema = z.object({
-  /** The overall verdict for all pages. Only the first page has it, and restorers up to version 0.8 do not send it. */
+  /**
+   * The overall verdict for the clusters on all pages of the reply. It is sent only with the first page. Servers of etcd-ops 0.8 and
+   * earlier do not send it.
+   */
   verdict: verdictSchema.exactOptional(),
   /** One summary line for each cluster. It replaces `clusters` if the request has `short`. */
   lines: z.array(z.string()).exactOptional(),
@@ -87,8 +90,8 @@ export const statusAnswerSchema = z.object({
     z.object({
       cluster: nameSchema,
       /**
-       * The cluster's store, set only while NATS shows no running services. If NATS has lost its data, the fleet is rebuilt from this
-       * store.
+       * The cluster's backup store. It is set only while NATS shows no running services. If NATS has lost its data, the deployment's state
+       * is rebuilt from this store.
        */
       store: z.record(z.string(), z.unknown()).exactOptional(),
       owner: ownerSchema.exactOptional(),

@@ -6,7 +6,7 @@ import { undeleteReportShape } from '../undelete-report.ts';
 
 const { key: _key, ...selectionShape } = keysShape;
 
-/** The name of a kubeconfig that is configured on the restorers. It is never a path. */
+/** The name under which a kubeconfig is configured in the restore service. The value is never a file path. */
 export const kubeTargetSchema = z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/);
 
 /** Selects the keys of an undelete or a rollback. */
@@ -75,7 +75,10 @@ export const undeleteOptionsShape = {
 };
 export type UndeleteRequestOptions = z.infer<z.ZodObject<typeof undeleteOptionsShape>>;
 
-/** Selects deletions to undo, instead of a point in time. A key selection then limits which of their keys are restored. */
+/**
+ * Selects deletions to undo, as an alternative to a point in time. If the request also selects keys, only the selected keys of those
+ * deletions are restored.
+ */
 export const deletionsShape = {
   deletion: z
     .string()
@@ -91,21 +94,21 @@ export const deletionsShape = {
 };
 
 /**
- * A special value for `write`. It restores no keys, and only protects the volumes that Kubernetes is about to delete. Protecting volumes is
- * safe even if the plan has changed.
+ * A special value for `write`. With this value, the undelete restores no keys, and only protects the volumes that Kubernetes is about to
+ * delete. Protecting volumes is safe even if the list of planned writes has changed since the client saw it.
  */
 export const ONLY_VOLUMES = '0'.repeat(64);
 
 /** The fields with which a client confirms a plan, so that it is applied. */
 export const writeShape = {
   /**
-   * The `plan` value of an earlier reply. That plan is applied if planning again gives the same result. Without this field, nothing is
-   * written.
+   * Confirms the planned writes. The client copies this value from the field `plan` of an earlier reply. The server plans again, and writes
+   * only if the result is the same as in that reply. Without this field, nothing is written.
    */
   write: digestSchema.unwrap().exactOptional(),
   /**
-   * Plans without waiting for the backups to catch up, to find the volumes at risk quickly. Such a plan can be applied only with
-   * `ONLY_VOLUMES`.
+   * If true, the undelete is planned without waiting for the backups to catch up, so that endangered volumes are found quickly. The
+   * resulting plan can only be used to protect volumes, by sending `ONLY_VOLUMES` as `write`.
    */
   atOnce: z.boolean().exactOptional(),
   /** The user name for the audit trail. The restorer does not verify it. */

@@ -32,7 +32,10 @@ export type ViewRequest = z.infer<typeof viewRequestSchema>;
 
 export const viewAnswerSchema = z.object({
   read: z.literal('view'),
-  /** The subject of the restorer that answered. That restorer has the state loaded, so it answers further requests faster. */
+  /**
+   * The NATS subject of the service instance that answered. That instance has already loaded the backup, so it answers further requests
+   * faster.
+   */
   reader: z.string().max(200).exactOptional(),
   /** The answer as JSON, compressed with gzip, in base64. */
   parts: z.array(z.object({ json: valueSchema, continues: continuesSchema })),

@@ -18,7 +18,7 @@ export const attemptSchema = z.object({
    */
   released: z.number().int().min(0),
   failure: failureSchema.exactOptional(),
-  /** When this kind of task first failed for the cluster after its last success. */
+  /** When the current series of failures began, for this cluster and this kind of task. */
   failingSince: isoTimeSchema.exactOptional(),
   waitingFor: waitingForSchema.exactOptional(),
   updatedAt: isoTimeSchema,

@@ -11,7 +11,10 @@ export const fullTaskSchema = z.object({
    * snapshot is compacted beyond this revision.
    */
   after: revisionSchema.exactOptional(),
-  /** Set if the full snapshot is taken only to shorten a long chain of deltas. Its manifest then marks it as interim. */
+  /**
+   * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot's manifest then marks the snapshot as
+   * interim.
+   */
   interim: z.literal(true).exactOptional(),
   /** Disables I/O throttling, because a recovery is waiting for this full snapshot. */
   urgent: z.literal(true).exactOptional(),

@@ -11,7 +11,7 @@ export const jobSchema = z.object({
   cluster: nameSchema,
   pool: nameSchema,
   acceptedAt: isoTimeSchema,
-  /** For a restore: when it expires unless a restorer of its pool has become available. */
+  /** For a restore, the time at which the job expires if no restore service in the requested worker pool has become available. */
   startBefore: isoTimeSchema.exactOptional(),
   /** For a restore to a time: the name or offset of the time zone in which the user entered the time. */
   zone: z.string().exactOptional(),

@@ -12,7 +12,7 @@ export const lastDoneSchema = z.object({
   tick: isoTimeSchema.exactOptional(),
   finishedAt: isoTimeSchema,
   ok: z.boolean(),
-  /** When this kind of task first failed after its last success. */
+  /** When the current series of failures began, for this kind of task. */
   failingSince: isoTimeSchema.exactOptional(),
   summary: z.record(z.string(), z.unknown()),
 });

@@ -6,9 +6,9 @@ import { isoTimeSchema, nameSchema, taskBaseShape } from './task-base.ts';
 import { CHANGES_SINCE, type RestoreChanges } from '../restore-changes.ts';
 
 /**
- * The highest version of a restore task. Readers skip unknown fields, and a worker that skipped `leases: drop` would restore the wrong
- * data. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`), and older workers leave the task
- * to newer workers.
+ * The newest version of the format of restore tasks. Workers skip unknown fields, and a worker that skipped `leases: drop` would restore
+ * the wrong data. So a task that uses fields added after version 1 is marked with a higher version (`versionOfRestore`). A worker that does
+ * not know that version leaves the task to newer workers.
  */
 export const RESTORE_TASK_VERSION = 7;
 
@@ -33,8 +33,8 @@ export const restoreTaskSchema = z.object({
    */
   refusal: failureSchema.exactOptional(),
   /**
-   * The restore root (a directory in which restores may be written) that was chosen because the request named no directory. A worker that
-   * does not have this root uses its own first root instead.
+   * If the request named no directory, this is the restore root that was chosen for it. A restore root is a configured directory in which
+   * restores may be written. If this root is not configured on the worker, the worker uses the first root in its own configuration.
    */
   defaultRoot: pathSchema.exactOptional(),
   ...restoreOptionsShape,
