@@ -1,8 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 
 /**
- * The error codes that may be caused by the files of one machine, such as its certificates or passwords. They include every failed login,
- * because a server rejects an outdated certificate or password just like a wrong one.
+ * The error codes that may be caused by the files of one machine, such as its certificates or passwords. The list includes all login
+ * failures, because a server gives the same answer for outdated credentials as for wrong credentials.
  */
 const LOCAL_CODES: readonly ErrorCode[] = [
   'ETCD_TLS',
@@ -14,8 +14,8 @@ const LOCAL_CODES: readonly ErrorCode[] = [
   'IDENTITY_COMMAND_FAILED',
 ];
 /**
- * The error codes of disk failures. Their messages also get the machine's name. They are listed separately, because tasks have their own
- * rules for running out of disk space.
+ * The error codes of disk failures. As with `LOCAL_CODES`, the machine's name is added to the error message. These codes are listed
+ * separately, because tasks have their own rules for running out of disk space.
  */
 const DISK_CODES: readonly ErrorCode[] = ['DISK_FAILED', 'SPOOL_FULL', 'SPOOL_DAMAGED', 'REPOSITORY_GONE'];
 

@@ -7,7 +7,9 @@ import { decodeClusterName, encodeClusterName } from '@etcd-ops/core';
 export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
 
-/** The task kinds of which a cluster can have several in the queue. Their subjects end with the task's id. */
+/**
+ * The kinds for which one cluster can have several tasks in the queue at a time. The NATS subject of such a task ends with the task's id.
+ */
 const KINDS_WITH_ID: readonly TaskKind[] = ['restore', 'verify'];
 
 /** The default pool, which every worker of a kind serves. Other pools are labels that route tasks to certain hosts. */
@@ -78,7 +80,8 @@ export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
 
 /** Returns the last part of a task's subject. It distinguishes tasks of the same kind and cluster that may be queued at the same time. */
 function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
-  // Check the id first. A restore may also name a destination, but only as the store to read from, which is not part of its subject.
+  // Check the id first. A restore task may also name a destination, but only as the store to read from. That destination is not part of the
+  // restore's subject.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
 }
@@ -126,8 +129,8 @@ export function apiSubject(endpoint: string): string {
 }
 
 /**
- * Returns `etcdops.page.<reader>.<read>.<page>`, the subject for the next page of a reply. Only the restorer that began the read has the
- * remaining pages in memory, so each restorer has its own subject.
+ * Returns `etcdops.page.<reader>.<read>.<page>`, the subject for the next page of a reply. Only the service instance that sent the first
+ * page has the remaining pages in memory, so each instance has its own subject.
  */
 export function pageSubject(reader: string, read: string, page: number): string {
   return apiSubject(`page.${reader}.${read}.${page}`);
@@ -174,8 +177,8 @@ export function positionKey(cluster: string): string {
 }
 
 /**
- * Returns the key of a cluster's deletion detection state. The key begins with the key of the upload position, because the NATS permissions
- * of every version let uploaders write keys with that prefix.
+ * Returns the key that stores the state for detecting mass deletions in a cluster. The key is prefixed with the key of the cluster's upload
+ * position. In every version of etcd-ops, the NATS permissions let uploaders write keys with that prefix.
  */
 export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;
@@ -197,8 +200,8 @@ export function lastDoneKey(kind: TaskKind, cluster: string, destination?: strin
 }
 
 /**
- * Returns the key under which attempts are counted. It includes the task id if a cluster can queue several tasks of the kind, and the
- * destination for copy tasks.
+ * Returns the key under which a task's attempts are counted. The key includes the task id if a cluster can queue several tasks of that
+ * kind. For a copy task, the key includes the destination.
  */
 export function attemptKey(task: Omit<TaskAddress, 'pool'>): string {
   return `attempt.${task.kind}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;

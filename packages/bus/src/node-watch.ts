@@ -85,8 +85,8 @@ export function readReplicas(
   const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
     // A leader that has never had contact with a follower reports 0 for `active`.
     const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
-    // Do not report a follower that is missing only messages written since the last check. Under load, even a healthy follower is rarely
-    // fully current.
+    // Do not report a follower if the only messages that it is missing were written since the last check. Under load, even a healthy
+    // follower is rarely fully up to date.
     if (!isDown && (current || (lag > 0 && lag < written))) return [];
     return [{ node, isDown, sinceMs: before?.degraded.find((one) => one.node === node)?.sinceMs ?? nowMs }];
   });

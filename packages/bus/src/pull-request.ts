@@ -44,9 +44,9 @@ const LONG_PULL_MS = 10_000;
 const HEARTBEAT_STATUS = 100;
 
 /**
- * Sends one pull request with its own subscription. The client's consumers hide the reason why a pull ended, and drop messages that arrive
- * while they stop. This function returns every message that the server sent, even after an abort: the caller MUST acknowledge or hand back
- * each one.
+ * Sends one pull request with its own subscription. The NATS client's consumer API is not used, because it hides why a pull ended, and
+ * drops messages that arrive while it is stopping. This function returns every message that the server sent, even after an abort. The
+ * caller MUST acknowledge or hand back each message.
  */
 export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
   const { signal, batch, bytesMax, expiresMs } = options;

@@ -24,8 +24,9 @@ export interface ReadingConsumerOptions {
 
 /**
  * Creates an in-memory consumer for one reader, and returns its name. For a stream with three replicas, NATS places the consumer on one of
- * the three nodes, even if that node is down, and then no answer arrives. In measurements with one node down, a third of all attempts got
- * no answer. The creation is therefore retried, each time under a new name, because a name stays assigned to the same node.
+ * the three nodes. If the chosen node is down, no answer arrives. In measurements with one node down, that happened in a third of all
+ * attempts. The creation is therefore retried. Each attempt uses a new name, because NATS would place a consumer with the same name on the
+ * same node.
  * @throws EtcdOpsError BUS_*, CANCELLED
  */
 export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOptions): Promise<string> {

@@ -29,8 +29,8 @@ const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
   maintainer: ['defrag', 'witness'],
 };
 /**
- * The number of checks after which a worker counts as missing. One check is not enough, because a worker cannot be detected between two of
- * its pull requests.
+ * How many checks must fail to find a worker before it is reported as not running. One check is not enough, because a worker is briefly
+ * undetectable between two of its pull requests to NATS.
  */
 const POLLS_MAX = 4;
 const POLL_PAUSE_MS = 250;

@@ -36,8 +36,8 @@ export function instances(bus: Bus): Documents<Instance> {
 const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
 
 /**
- * Reads only the watcher's name from each entry of `owners`. Validating the complete entries would cost each watcher as much CPU time as
- * renewing its own entries.
+ * Reads only the watcher's name from each entry of `owners`. Validating whole entries is avoided, because it would take as much CPU time as
+ * a watcher spends on renewing its own entries.
  */
 export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);

@@ -205,7 +205,7 @@ export class Watch {
     else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason: cancelReason });
   }
 
-  /** Opens the watch once more with a new token when the old one expired, if nothing has arrived yet. */
+  /** Reopens the watch with a new token if the old token has expired. This is done only if the watch has not received anything yet. */
   #loginAgain(failure: CallStatus): boolean {
     if (this.#created || this.#loggedInAgain || this.#token === undefined) return false;
     if (!this.#connection.watchNeedsLogin(failure, this.#token)) return false;

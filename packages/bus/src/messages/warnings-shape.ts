@@ -10,7 +10,7 @@ export const warningsShape = {
 };
 
 /**
- * The fields of `warningsShape`, all optional. They are for a paged reply, which has them only on its first page, and only if there are
+ * The fields of `warningsShape`, all optional, for use in a paged reply. Only the first page has these fields, and only if there are
  * warnings.
  */
 export const optionalWarningsShape = { ...warningsShape, warnings: warningsShape.warnings.exactOptional() };

@@ -4,8 +4,8 @@ import { connectBus, type Bus } from '../connection.ts';
 import { readConnectionFile } from './start-private-server.ts';
 
 /**
- * The timeout for connecting to the daemon's nats-server. It is long, because the connection goes through a relay in this process, which
- * may be a daemon that is busy starting its services.
+ * The timeout for connecting to the daemon's nats-server. The connection goes through a TCP relay in this process. The timeout is long,
+ * because this process may be a daemon that is too busy starting its services to run the relay promptly.
  */
 const CONNECT_TIMEOUT_MS = 60_000;
 

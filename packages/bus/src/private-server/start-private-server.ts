@@ -96,8 +96,8 @@ export function privateStorePath(stateDir: string): string {
 }
 
 /**
- * Deletes all data of the private nats-server. The next daemon gets a new identity for the repository's lease, and resumes from the
- * repository.
+ * Deletes all data of the private nats-server. The next daemon that starts locks the backup repository under a new identity, and resumes
+ * after the last revision in that repository.
  * @throws EtcdOpsError STATE_DIR_LOCKED
  */
 export async function removePrivateStore(stateDir: string): Promise<void> {
@@ -161,8 +161,8 @@ function pathsBelow(stateDir: string): Paths {
 }
 
 /**
- * Renders the server's configuration. It uses only settings that nats-server 2.9 knows, because an unknown one prevents the start.
- * max_payload keeps its default of 1 MB.
+ * Renders the server's configuration. The result has only settings that nats-server 2.9 knows, because the server refuses to start with an
+ * unknown setting. `max_payload` keeps its default of 1 MB.
  */
 function config(paths: Paths, token: string): string {
   return [
@@ -179,8 +179,8 @@ function config(paths: Paths, token: string): string {
 }
 
 /**
- * Stops a server that outlived its daemon because the wrapper script was killed too. The orphaned server would otherwise write to the same
- * files as the new server.
+ * Stops an orphaned nats-server, which would otherwise write to the same files as the new server. A server is orphaned if both its daemon
+ * and the wrapper script that should have stopped it were killed.
  */
 async function stopOrphan(paths: Paths): Promise<void> {
   const pid = await orphanPid(paths);

@@ -47,9 +47,9 @@ function isLockedByKernel(descriptor: number): boolean {
 
 /**
  * Creates the lock file `daemon.lock.<n>`, which contains the holder's pid and start time. A lock is stale once that process has exited,
- * even by SIGKILL. A process does not delete a stale lock file, but creates the file with the number n + 1, which only one process can do.
- * If stale files were deleted first, two processes could both try to delete one, and the slower process could delete the new lock of the
- * faster one. A process that finds a higher number after creating its own file has lost the race and gives up its lock.
+ * even by SIGKILL. To take over a stale lock, a process creates the file with the number n + 1, which only one process can do. The stale
+ * file is not deleted first. Otherwise two processes could both try to delete it, and the slower process could delete the faster process's
+ * new lock. If a process finds a higher number after creating its own file, it has lost the race and gives up its lock.
  */
 async function createLockFile(stateDir: string): Promise<StateLock> {
   const start = await processStart(process.pid);

@@ -32,7 +32,8 @@ export function followDiskErrors(logFile: string): () => Promise<boolean> {
     try {
       const start = readTo;
       readTo = (await stat(logFile)).size;
-      // The first call skips the lines of earlier servers. After a log rotation, reading resumes with the next new line.
+      // The first call skips the log lines that earlier runs of the server wrote. After a log rotation, reading resumes with the next new
+      // line.
       return start < readTo && DISK_ERRORS.test(await text(createReadStream(logFile, { start, end: readTo - 1 })));
     } catch {
       return false;

@@ -107,8 +107,8 @@ export interface ServerOptions {
     routes: readonly string[];
     tls?: TlsFiles;
     /**
-     * The password of the user `ROUTES_OWNER`. A NATS node has access to all accounts. So without this password or TLS, anyone who can
-     * reach the cluster port can connect as a node and gets full access.
+     * The password with which NATS nodes connect to each other, as the user `ROUTES_OWNER`. Without this password or TLS, anyone who can
+     * reach the cluster port can connect as a node, and so gain full access to all accounts.
      */
     password?: string | undefined;
     /** Route pooling is on by default, and turning it off needs nats-server 2.10. */
@@ -122,7 +122,10 @@ export const ROUTES_OWNER = 'routes';
 /** The setting that turns route pooling off. It is commented out, because nats-server 2.9 would not start with it. */
 export const WITHOUT_ROUTE_POOL = '# pool_size: -1';
 
-/** Renders the configuration of one node. By default it uses only settings that nats-server 2.9 knows, because an unknown one prevents the start. */
+/**
+ * Renders the configuration of one NATS node. By default, the result has only settings that nats-server 2.9 knows, because the server
+ * refuses to start with an unknown setting.
+ */
 export function renderServer(options: ServerOptions): string {
   const { name, listen, monitorListen, storeDir, storeBytesMax, accountsFile, tls, cluster } = options;
   const limit = storeBytesMax === undefined ? '' : `, max_file_store: ${storeBytesMax}`;

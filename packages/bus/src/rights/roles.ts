@@ -34,8 +34,8 @@ import {
 
 /**
  * The two NATS accounts. OPS has the user requests, the queue of restores and their records. CORE has everything else. Two accounts are
- * needed because a client can bypass its publish permissions within one account. It can ask the server to deliver the result of a consumer
- * or a direct get to any subject in the account (see docs/internals/MESSAGES.md).
+ * needed because a client can bypass its publish permissions within one account. The client can do so by asking the server to deliver the
+ * result of a consumer or a direct get to any subject in the account (see docs/internals/MESSAGES.md).
  */
 export const ACCOUNTS = ['CORE', 'OPS'] as const;
 export type Account = (typeof ACCOUNTS)[number];
@@ -59,7 +59,7 @@ const METADATA_REQUESTS = ['list', 'status', 'plan', 'job', 'fleet', 'settings']
 const DATA_REQUESTS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
 /** Requests that start or cancel work, but never write to a running cluster or overwrite existing data. */
 const BACKUP_COMMANDS = ['restore', 'snapshot', 'verify', 'cancel', 'pin'].map(apiSubject);
-/** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
+/** Requests that the restore service carries out in a running etcd cluster, using credentials that allow writes. */
 const LIVE_COMMANDS = ['undelete', 'rollback', 'live'].map(apiSubject);
 const ALL_COMMANDS = [...BACKUP_COMMANDS, ...LIVE_COMMANDS];
 const SERVICE_DISCOVERY = '$SRV.>';
@@ -219,8 +219,8 @@ export const ROLES: readonly Role[] = [
       '$JS.FC.>',
       writesBucket(USERS_BUCKET),
     ],
-    // This user may also subscribe to the inbox of `reader-ops`. Commands use that inbox when they log in with a key or credentials file,
-    // which does not reveal the role.
+    // This user may also subscribe to the reply inbox of `reader-ops`. A command that logs in with a key or credentials file cannot tell
+    // which role it has, and uses that inbox.
     subscribe: ['_INBOX.>', inboxOf('operator-ops'), inboxOf('reader-ops'), PROGRESS, ...RESULTS],
   },
   {
@@ -263,8 +263,8 @@ export const ROLES: readonly Role[] = [
 ];
 
 /**
- * The progress messages of CORE that are also visible in OPS. Restores are excluded: they never run in CORE, and a service there must not
- * be able to fake their progress.
+ * The progress messages that the NATS account CORE shares with the account OPS. The progress of restores is excluded. Restores never run in
+ * CORE, and a service in CORE must not be able to fake their progress.
  */
 export const SHOWN_IN_OPS: readonly string[] = TASK_KINDS.filter((kind) => kind !== 'restore').map(
   (kind) => `etcdops.progress.${kind}.>`,

@@ -7,15 +7,16 @@ import { failureOf } from '../tasks/failure-of.ts';
 import { errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 
 /**
- * The delay before the error reply. It is longer than a restorer needs to send its first page, and shorter than the five-second timeout of
- * `nats req`.
+ * The delay before the error reply. The delay lets another service instance, which may have the endpoint enabled, send its first page
+ * before the error. The delay is shorter than the five-second timeout of `nats req`.
  */
 const REFUSE_AFTER_MS = 4_000;
 
 /**
- * Answers requests to an endpoint that is disabled in this process, with an error that explains how to enable it. Another restorer may have
- * the endpoint enabled. So this subscription is not part of the endpoint's queue group, and takes no requests away from that restorer. The
- * error is sent after a delay, so that a real reply arrives first. A client uses only the first reply.
+ * Answers requests to an endpoint that is disabled in this process, with an error that explains how to enable the endpoint. Another
+ * instance of the service may have the endpoint enabled. This subscription stays out of the endpoint's NATS queue group, so that the other
+ * instance still receives every request. The error is sent after a delay, so that a real reply arrives first. A client uses only the first
+ * reply.
  */
 export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedText): Disposable {
   const subject = apiSubject(endpoint);

@@ -22,7 +22,7 @@ export function parseRequestText(text: string): unknown {
 }
 
 /**
- * A request header that a client sets if it formats the reply itself. The service then skips the verdict, the suggested correction and the
- * time zone conversion.
+ * A request header that a client sets if it formats the reply itself. The service then omits the additions for human readers, which are the
+ * overall verdict, the suggested correction and the time zone conversion.
  */
 export const PLAIN_HEADER = 'Etcd-Ops-Plain';

@@ -92,9 +92,9 @@ export function apiEndpoint<Request, Answer>(endpoint: ApiEndpoint<Request, Answ
 }
 
 /**
- * Serves `etcdops.<endpoint>` for `nats req` and the command line. Every request gets a reply: the result, or
- * `{error:{code,message,issues}}`. All handlers are wrapped for this purpose. On its own, the client library would send no reply for a
- * rejected promise, and would send the raw text of a thrown error.
+ * Serves `etcdops.<endpoint>` for `nats req` and the command line. Each handler is wrapped so that every request gets a reply, which is
+ * either the result or `{error:{code,message,issues}}`. Without the wrapper, the NATS client library would send no reply for a rejected
+ * promise, and would send the raw text of a thrown error.
  */
 export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<ServedApi> {
   const { name = API_NAME, version, description, endpoints } = options;
@@ -265,8 +265,8 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
 
 /**
  * Corrects the statistics of an endpoint. The NATS client library stops timing when the handler returns, but an asynchronous handler
- * returns before its work is done. It also counts only thrown errors, and our wrapped handlers never throw. The library's counters are not
- * a public interface, so this function does nothing if it cannot find them.
+ * returns before its work is done. The library also counts only thrown errors, and the wrapped handlers never throw. The library's counters
+ * are not a public interface, so this function does nothing if it cannot find them.
  */
 function noteAnswer(
   service: Service,

@@ -32,8 +32,8 @@ export function credentialFor(call: string): CredentialName {
 }
 
 /**
- * Returns whether a call may need the role `root`. If etcd denies such a call to the capture user, it is worth retrying as the maintenance
- * user.
+ * Returns whether a call may need the role `root`. If etcd denies the call to the user that reads keys (`capture`), it is worth retrying as
+ * the user with that role (`maintenance`).
  */
 export function mayNeedRoot(call: string): boolean {
   return ONCE_ROOT_CALLS.has(call);

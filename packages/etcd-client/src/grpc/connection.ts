@@ -55,7 +55,8 @@ export const REQUIRE_LEADER = { requireLeader: true } as const;
 const ELECTION_MS_MAX = 3_000;
 const ELECTION_PAUSE_MS = 250;
 /**
- * Timeout of a second login after the first got no answer. It is short, because a member without a leader refuses the login immediately.
+ * The timeout for retrying a login that got no answer. The timeout is short, because the retry only checks for a missing leader, which a
+ * member reports immediately.
  */
 const LEADER_ANSWER_MS_MAX = 2_000;
 
@@ -74,8 +75,8 @@ export function openTlsFiles(endpoints: readonly string[], { tls }: EtcdAccess):
 }
 
 /**
- * The connection to one member. It manages the gRPC channel and logins, and converts errors to our error codes. Its only retry is one new
- * login after a token has expired.
+ * The connection to one member. This class manages the gRPC channel and logins, and converts errors to the error codes of etcd-ops. It
+ * retries a call only if the auth token has expired, and then only once, after a new login.
  */
 export class EtcdConnection implements Disposable {
   readonly endpoint: string;
@@ -207,8 +208,8 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Returns an open stream whose connection a small call can share. Streams that were opened with older TLS files are skipped, because
-   * their connections stay open only until those streams end.
+   * Returns an open stream whose connection a small call can share. A stream is skipped if the TLS files have changed since it was opened,
+   * because its connection stays open only until that stream ends.
    */
   #streamToShare(): MessageCall | undefined {
     const { material } = this.#channel;

@@ -53,8 +53,8 @@ const TLS_TEXT =
   /certificate|self.signed|\bssl\b|\btls\b|EPROTO|ERR_SSL|ERR_TLS|handshake|altname|unable to (verify|get)|wrong version number|CERT_/i;
 /**
  * Matches the errors for an invalid token. A JWT contains the auth revision at which it was issued, so any change of users or roles makes
- * it stale. That error has two wordings: the server's internal one (`in header`), and the one that it normally sends to clients (`of auth
- * store`).
+ * the JWT stale. etcd has two messages for a stale JWT. The internal message contains `in header`, and the message that clients normally
+ * get contains `of auth store`.
  */
 const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old|user name is empty/;
 const WRONG_PASSWORD = /authentication failed|user name not found/;
@@ -95,7 +95,7 @@ function withoutJargon(details: string): string {
 }
 
 /**
- * Explains an authentication or permission error in consistent words, because etcd's own texts for one cause differ by call and version.
+ * Explains an authentication or permission error in consistent words. etcd's own message for the same problem varies by call and version.
  */
 function refusal({ user, needs }: CallPlace, serverText: string): string | undefined {
   if (/user name is empty/.test(serverText) && user === undefined) {
@@ -147,7 +147,7 @@ function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
       // A timeout without a connection points to the network, not to etcd. grpc-js names the remote address only once it is connected.
       return isUnanswered === true || details.includes('remote_addr=') ? 'ETCD_TIMEOUT' : 'ETCD_UNREACHABLE';
     case status.UNAVAILABLE:
-      // Do not report this as a TLS error, because a server that is stopping causes the same text as one that does not speak TLS.
+      // Do not report this as a TLS error. The same message appears both when a server does not support TLS and when a server is stopping.
       if (/disconnected before secure TLS/.test(details)) return 'ETCD_UNREACHABLE';
       return TLS_TEXT.test(details) ? 'ETCD_TLS' : 'ETCD_UNREACHABLE';
     case status.CANCELLED:

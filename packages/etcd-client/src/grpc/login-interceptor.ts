@@ -7,8 +7,8 @@ import type { CallToken } from './member-logins.ts';
 /** The only error text after which the `etcd3` client retries a call (see its lib/errors.js). */
 const EXPIRED = 'etcdserver: invalid auth token';
 /**
- * The RPC method for which the token is requested. The method determines the etcd user, and Range selects the user that reads and writes
- * keys instead of the maintenance user.
+ * The RPC method for which the token is requested. The method determines which etcd user logs in. For Range, that is the user that reads
+ * and writes keys, and not the maintenance user.
  */
 const RANGE = { service: 'KV', name: 'Range' };
 

@@ -30,7 +30,7 @@ export class MemberLogins {
   readonly #authenticate: (auth: EtcdAuth) => Promise<string | undefined>;
   /** One login per credential. */
   readonly #logins = new Map<EtcdAuth, Login>();
-  /** The user to log in as instead, for each credential whose password is not available on this host. */
+  /** If the password of an etcd user is not available on this host, this map gives the user to log in as instead. */
   readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
   /** The names of the calls that this member denied to the capture user. They are made as the maintenance user from then on. */
   readonly #rootCalls = new Set<string>();
@@ -73,16 +73,16 @@ export class MemberLogins {
   }
 
   /**
-   * Drops a reused token after a call with that token timed out, because the token may date from before a restore. etcd blocks a call until
-   * its raft index reaches the index in the token (`isValidSimpleToken` in server/auth/simple_token.go), and a restore resets the raft
-   * index.
+   * Drops a cached token if a call with that token timed out. The token may have been issued before the cluster was restored. etcd blocks a
+   * call until its raft index reaches the index in the token (`isValidSimpleToken` in server/auth/simple_token.go). A restore resets the
+   * raft index, so calls with an old token would keep blocking.
    */
   noteFailure(failure: CallStatus, token: CallToken): void {
     if (failure.code === status.DEADLINE_EXCEEDED && token.isReused) this.#forget(token);
   }
 
   /**
-   * Works like `needsLogin`, for a watch that was refused. Up to 3.4.21 and 3.5.5, etcd answers a watch with an outdated token with
+   * Works like `needsLogin`, for a watch that was refused. If a watch has an outdated token, etcd up to 3.4.21 and 3.5.5 answers
    * `permission denied`. Source: server/etcdserver/api/v3rpc/watch.go.
    */
   watchNeedsLogin(failure: CallStatus, token?: CallToken): boolean {

@@ -24,7 +24,8 @@ export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'o
 }
 
 /**
- * Buffers for messages that arrive in pieces are allocated in multiples of this size, so that a slightly larger next message fits as well.
+ * A message that arrives in pieces is assembled in a buffer. The buffer's size is rounded up to a multiple of this value, so that the
+ * buffer can be reused for a slightly larger message.
  */
 const BUFFER_BYTES_STEP = 256 * 1024;
 const NOTHING = Buffer.alloc(0);
@@ -130,8 +131,8 @@ export class MessageCall {
   }
 
   /**
-   * Pauses the stream, but only between two messages or parts, when the previous one has been delivered and the next has not been
-   * requested.
+   * Pauses the stream, but only at a boundary between messages or parts. That is the case when the reader has received one message or part,
+   * and has not yet requested the next.
    */
   #pause(): void {
     if (this.#prefixBytes === 0) this.#free();

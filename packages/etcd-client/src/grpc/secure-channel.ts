@@ -12,8 +12,8 @@ const PROBE_TIMEOUT_MS = 3_000;
 const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
 
 /**
- * The interval at which new TLS files are tried again if the server has rejected them. The server may accept them soon, once its own files
- * have been replaced too.
+ * The interval at which new TLS files are tried again after the server has rejected them. The server may accept the new files soon, once
+ * its own certificates have been replaced too.
  */
 const RETRY_PERIOD_MS = 5_000;
 /** Minimum interval between two diagnoses of a failed handshake. */
@@ -90,8 +90,8 @@ export class SecureChannel implements Disposable {
       this.#diagnosis = this.#probe();
     }
     const found = await this.#diagnosis;
-    // If the test found nothing, still report that the server closed the original handshake. The test may have been inconclusive because
-    // the server was too busy.
+    // The server may have closed the original connection during the handshake. Report that even if the separate TLS test found no problem,
+    // because a busy server can make the test inconclusive.
     return found ?? (this.#options.address.secure && CUT_TEXT.test(failure) ? this.#handshakeCut(failure) : undefined);
   }
 
@@ -178,8 +178,8 @@ export class SecureChannel implements Disposable {
 }
 
 /**
- * Tries one handshake. Resolves when the server continues with HTTP/2, because only then has it checked the client's certificate (in TLS
- * 1.3 the client finishes the handshake before that).
+ * Tries one TLS handshake. In TLS 1.3, the client finishes the handshake before the server has checked the client's certificate. So the
+ * promise resolves only when the server continues with HTTP/2, which shows that it accepted the certificate.
  * @throws the socket's error, as worded by Node.js and OpenSSL.
  */
 async function probeTls(address: EtcdAddress, options: TlsSocketOptions): Promise<void> {

@@ -37,7 +37,9 @@ export class TlsFiles {
   #signature: string;
   #newest: TlsMaterial;
   #nextPollMs: number;
-  /** The error message of the previous check, with the prefix `told ` once it has been reported; '' if the files were usable. */
+  /**
+   * The error message of the previous check, or '' if the files were usable. The message gets the prefix `told ` once it has been reported.
+   */
   #badSeen = '';
   #last: Poll = { kind: 'same' };
 

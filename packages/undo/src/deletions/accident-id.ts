@@ -8,7 +8,7 @@ export function accidentId(deletionId: string): string {
   return deletionId + ACCIDENT_SUFFIX;
 }
 
-/** Returns the id of the deletion that an accident's id was made from, or undefined for any other id. */
+/** Extracts a deletion's id from the id of an accident (a quick series of deletions). Returns undefined if `id` is not an accident's id. */
 export function partOfAccidentId(id: string): string | undefined {
   return id.endsWith(ACCIDENT_SUFFIX) ? id.slice(0, -ACCIDENT_SUFFIX.length) : undefined;
 }

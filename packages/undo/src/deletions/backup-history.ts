@@ -55,8 +55,9 @@ export class BackupHistory implements AsyncDisposable {
   #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
   /**
-   * Opens the history for a search. Unlike the constructor, this also includes earlier timelines if no manifest records that the cluster
-   * was restored from them. Throws as `openLineage`.
+   * Opens the history for a search. The constructor includes an earlier timeline (a history from before a restore) only if a manifest
+   * records that the cluster was restored from it. This method includes earlier timelines even without that record. It throws the same
+   * errors as `openLineage`.
    */
   static async open(
     store: ObjectStore,
@@ -81,7 +82,7 @@ export class BackupHistory implements AsyncDisposable {
     );
   }
 
-  /** Returns the timeline that restores a revision of this history. */
+  /** Returns the timeline (the history between two restores of the cluster) whose backups contain the given revision. */
   timelineOf(revision: Revision): number {
     return stretchAt(this.lineage, revision).timeline.timeline;
   }
@@ -130,8 +131,8 @@ export class BackupHistory implements AsyncDisposable {
   }
 
   /**
-   * Returns the TTLs that leases had at a revision. Only the lease records from that time are used, because clients may grant the same ID
-   * again with another TTL. A lease without such a record has no entry.
+   * Returns the TTLs that leases had at a revision. Only the TTLs that were recorded around that revision are used, because a client may
+   * later grant a lease with the same ID and another TTL. The result omits a lease if no TTL was recorded for it then.
    */
   async leaseTtls(leases: ReadonlySet<bigint>, revision: Revision): Promise<Map<bigint, number>> {
     const plan = this.#plans.find(({ after }) => after <= revision);

@@ -27,7 +27,7 @@ import { timeAmong } from './revision-times.ts';
 /** The protobuf field tags of mvccpb.KeyValue. */
 const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
 /**
- * The key prefixes of API servers are detected from the first 64 objects, and after that from every 64th object. Sampling is enough,
+ * To detect the key prefixes of API servers, the scanner inspects the first 64 objects, and then every 64th object. Sampling is enough,
  * because every API server constantly writes Lease objects.
  */
 const LEARN_INTERVAL = 64;
@@ -134,8 +134,8 @@ export class ChangeScanner {
   }
 
   /**
-   * Returns whether a tombstone is the routine work of a queue. A queue deletes one key per revision, so several tombstones in one revision
-   * must come from a range delete or an expired lease.
+   * Returns whether a tombstone comes from a program that is consuming a work queue. Such a program deletes one key per revision, so
+   * several tombstones in one revision must come from a range delete or an expired lease.
    */
   #isQueueTombstone(block: RowBlock, row: number): boolean {
     if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
@@ -209,8 +209,8 @@ export class ChangeScanner {
   }
 
   /**
-   * Records a write of a claim or volume, which is rare. Even without a deletionTimestamp, it may cancel a deletion or make a stopping pod
-   * the claim's owner.
+   * Records a write of a PersistentVolumeClaim or PersistentVolume. These writes are rare, and matter even if they set no
+   * deletionTimestamp. A write may cancel a pending deletion, or make a stopping pod the owner of a claim.
    */
   #addVolumeWrite(block: RowBlock, row: number): void {
     const write = writeOf(scanKeyValue(block.value(row)));

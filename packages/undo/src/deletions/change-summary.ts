@@ -5,13 +5,15 @@ import type { ObjectLife } from './object-life.ts';
 /** The facts about a write that help to explain the later deletion of its key. Of the value, only metadata such as uids is kept. */
 export interface KeyWrite {
   created: Revision;
-  /** The key's lease. It is 0n without one, and also if the lease outlived the key and thus did not cause its removal. */
+  /**
+   * The key's lease, or 0n if the key had none. It is also 0n if the lease outlived the key, and so cannot have caused the key's removal.
+   */
   lease: bigint;
   /** Undefined for plain keys and encrypted objects. */
   lifecycle?: ObjectLife | undefined;
 }
 
-/** A tombstone, or a write that explains one. Keys are latin1 text. */
+/** A tombstone, or an earlier write that helps to explain why the key was deleted. Keys are latin1 text. */
 export interface KeyEvent {
   revision: Revision;
   key: string;
@@ -28,9 +30,9 @@ export interface ChangeSummary {
   /** The tombstones, and the writes that explain them. Such a write may be older than `first`. */
   events: KeyEvent[];
   /**
-   * The deletions in folders where keys are created as fast as they are deleted, such as work queues. They never raise an alarm. Keeping
-   * them out of `events` saves the uploader's check for mass deletions most of its work on such a cluster. In a stored summary, they are
-   * among the `events`.
+   * The deletions in folders where keys are created as fast as they are deleted, such as work queues. These deletions never raise an alarm.
+   * They are kept out of `events` so that the check for mass deletions can skip them, which avoids most of its work on a cluster with work
+   * queues. When the summary is stored, they are added to `events`.
    */
   queueTombstones?: KeyEvent[] | undefined;
   /** The times at which the revisions with tombstones and deletionTimestamps were captured. */

@@ -9,13 +9,13 @@ import type { SelectionWords } from '../undelete/resolve-selection.ts';
  */
 export interface DeletionScope {
   /**
-   * The key range to search. It covers the selected keys, and the API server prefixes under which the objects that caused their deletion
-   * may be.
+   * The key range to search. It covers the selected keys. It also covers the API server prefixes, because the selected keys may have been
+   * removed along with another object, such as their namespace.
    */
   range: KeyRange;
   /** Returns the target that a key belongs to; undefined when it is not selected. Each target has deletions of its own. */
   targetOf: (key: string) => string | undefined;
-  /** The search ends when this many targets have a deletion. */
+  /** The search ends once it has found a deletion for this many of the selected keys, prefixes, objects or namespaces. */
   targetCount: number;
   /**
    * Whether the user specified each key or object by name. If so, its last removal counts as a deletion, even if an expired lease or a

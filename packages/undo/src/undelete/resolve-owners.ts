@@ -15,7 +15,7 @@ export interface Candidate {
   /** The unencrypted value to write, and the object decoded from it. */
   plain: Buffer;
   stored: StoredObject;
-  /** The lowest stage in which it may be written. Stages are groups of writes that run one after the other, from 0 upwards. */
+  /** The earliest stage in which the object may be written. Stages are groups of writes that run one after the other, from 0 upwards. */
   earliest: number;
 }
 
@@ -25,7 +25,7 @@ export interface Returning<One extends Candidate> {
   /** The unencrypted value to write. If the object is restored without its owners, the value has no ownerReferences. */
   plain: Buffer;
   isOrphaned: boolean;
-  /** The stage in which it is written, which is above those of its restored owners. */
+  /** The stage (group of writes) in which the object is written. It comes after the stages of the object's restored owners. */
   stage: number;
 }
 
@@ -40,7 +40,7 @@ interface OwnerNode<One extends Candidate> {
   /** The candidates that own this object. The next field has the candidates that this object owns. */
   above: OwnerNode<One>[];
   below: OwnerNode<One>[];
-  /** The number of the object's owners for which it is not yet decided whether they are restored. */
+  /** How many of the object's owners are still undecided, that is, may or may not be restored. */
   undecided: number;
   /** The stage of the object. It is set once the object is known to be restored. */
   stage?: number;

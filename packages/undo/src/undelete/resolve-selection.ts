@@ -15,8 +15,8 @@ export interface SelectionWords {
 }
 
 /**
- * The selected keys, and whether they were selected by key, by prefix or as Kubernetes objects. The search for their deletion depends on
- * that.
+ * The selected keys, and whether the user selected them by key, by prefix or as Kubernetes objects. The search for their deletion works
+ * differently in each case.
  */
 export type ResolvedSelection = RangeSelection &
   (

@@ -44,8 +44,8 @@ export function inOneVersion(
   if (factsOf(old).uid === factsOf(now).uid && generationOf(old) === generationOf(now)) {
     return savedAs({ ...now, metadata: old['metadata']! });
   }
-  // Do not write the old version unless it is still in the CRD's `storedVersions`. Once a migration has removed it from that list, it may
-  // be removed from the CRD at any time.
+  // Write the resource in its old API version only if the CRD still lists that version in `storedVersions`. A version that is not in the
+  // list may be removed from the CRD at any time.
   const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
   if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, current];
   // The live status has the fields of the new API version, so the backed-up status is used instead.

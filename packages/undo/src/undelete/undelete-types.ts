@@ -19,7 +19,7 @@ export interface SavedKey {
 export interface LiveKey {
   value: Buffer;
   modRevision: number;
-  /** Shows whether an encrypted object was deleted and created again. */
+  /** The revision at which the key was created. For an encrypted object, this shows whether the object was deleted and created again. */
   createRevision?: number;
   lease: bigint;
 }
@@ -174,8 +174,8 @@ export interface PendingDeletion {
   object: ObjectLocation;
   action: (typeof PENDING_ACTIONS)[number];
   /**
-   * An owner of the object that does not exist any more. Even if the deletion were cancelled, the garbage collector would delete the object
-   * again.
+   * Set if an owner of the object does not exist any more. Cancelling the deletion would then be useless, because the garbage collector
+   * would delete the object again.
    */
   lostOwner?: string;
 }
@@ -196,14 +196,17 @@ export interface UndeletePlan {
   /** The keys that already exist with the same value or, for Kubernetes objects, with the same content. */
   present: Buffer[];
   leftOut: LeftOutKey[];
-  /** The state of the volume of each claim that is not already present. */
+  /** The state of the volume behind each PersistentVolumeClaim, except for the claims that are listed in `present`. */
   claims: ClaimVolume[];
   /**
-   * The namespaces that are being deleted. If there are any, the steps apply only after those namespaces are gone: the caller must write
-   * nothing, wait until they are gone, and plan again.
+   * The namespaces that are being deleted. If there are any, the planned writes must wait. The caller must write nothing until those
+   * namespaces are gone, and then plan the undelete again.
    */
   terminatingNamespaces: string[];
-  /** Whether other namespaces also have steps. The steps then skip the terminating namespaces, and can be written immediately. */
+  /**
+   * True if the undelete also restores objects outside the terminating namespaces. The planned writes then omit the terminating namespaces,
+   * and can be made immediately.
+   */
   skipsTerminating?: boolean;
 }
 
@@ -216,8 +219,10 @@ export interface UndeleteOptions {
   cancelDeletion?: boolean;
   /** True if the user specified each object by name. A finished Job is then restored too. */
   namesEach?: boolean;
-  /** Keys that had a lease: restore them with a new lease, or leave them out. */
-  /** The default is `renew`, except that a rollback does not change a key that is now attached to another active lease. */
+  /**
+   * Whether keys that had a lease are restored with a new lease (`renew`), or are left out. The default is `renew`, except that a rollback
+   * does not change a key that is currently attached to a different, active lease.
+   */
   leasedKeys: 'renew' | 'leave-out' | undefined;
   /** Also restore events, and objects that controllers create. */
   generated: boolean;

@@ -29,9 +29,9 @@ interface Sides {
 }
 
 /**
- * True for a VolumeSnapshot or its content if the storage system has deleted the data, or is about to. If such a snapshot were restored,
- * the controller would take a new snapshot of the claim, but the status would still show the old time. Source: external-snapshotter,
- * pkg/common-controller/snapshot_controller.go.
+ * Returns true for a VolumeSnapshot or VolumeSnapshotContent whose data the storage system has deleted, or is about to delete. If the
+ * object were restored, the snapshot controller would take a new snapshot of the claim, but the status would still show the time of the old
+ * snapshot. Source: external-snapshotter, pkg/common-controller/snapshot_controller.go.
  */
 export function isLostSnapshot(one: SavedObject, { saved, live, options }: Sides): boolean {
   const key = isErasingContent(one) ? nameOfKey(one.key) : snapshotContentKeyOf(one);

@@ -5,8 +5,9 @@ import type { Candidate, Returning } from './resolve-owners.ts';
 import type { SavedKey } from './undelete-types.ts';
 
 /**
- * The kinds that other objects need. They come first, so that they are written in one transaction with the namespace. Otherwise a
- * controller would create a default service account with a new uid before the old one is restored, which invalidates its tokens.
+ * The kinds that other objects need. They are sorted first, so that they are written in the same transaction as their namespace. Otherwise,
+ * a controller would create a default service account with a new uid before the old account is restored. The new uid would invalidate the
+ * old account's tokens.
  */
 const FIRST_KINDS = [
   'CustomResourceDefinition',
@@ -70,16 +71,17 @@ export function isMadeWithNamespace(location: ObjectLocation): boolean {
 export const WORKLOADS: ReadonlySet<string | undefined> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
 /**
- * Encrypted kinds are written in groups (tiers), whose stage numbers are this far apart. The distance is larger than any chain of owners,
- * so tiers cannot overlap.
+ * Encrypted objects are grouped by kind into tiers, which are written one after the other. This is the number of write stages reserved for
+ * each tier. It exceeds the length of any chain of owners, so tiers cannot overlap.
  */
 const TIER = 2 ** 32;
 /** Encrypted kinds that are written together with the workloads, before controllers act on any of them. */
 const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'ControllerRevision', 'PersistentVolumeClaim'];
 
 /**
- * Returns the lowest stage of an encrypted object. Its owners are unknown, and the garbage collector deletes it if it arrives before them.
- * So it is written after all readable objects, and after the encrypted kinds that usually own objects of its kind.
+ * Returns the earliest stage (group of writes) in which an encrypted object may be written. The object's owners are unknown, and the
+ * garbage collector deletes an object that is written before its owners. So the object is written after all readable objects, and after the
+ * encrypted kinds that usually own objects of its kind.
  */
 export function earliestEncrypted(location: ObjectLocation): number {
   const { kind = '' } = location;
@@ -89,9 +91,10 @@ export function earliestEncrypted(location: ObjectLocation): number {
 }
 
 /**
- * Moves each encrypted object to a stage after the older readable objects of its namespace and tier, and returns whether any object was
- * moved. This handles chains of owners such as an encrypted A that owns a readable B, which owns an encrypted C. B is written after A, and
- * C must be written after B although its ownerReferences cannot be read.
+ * Delays each encrypted object until after the readable objects that may own it, and returns whether any object was delayed. The possible
+ * owners are the objects that were created earlier, in the same namespace and the same tier (see `TIER`). For example, an encrypted A may
+ * own a readable B, which owns an encrypted C. B is written after A, and C must be written after B although C's ownerReferences cannot be
+ * read.
  */
 export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
   const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;

@@ -1,4 +1,7 @@
-/** The smallest transaction size, as a share of the largest. Writing starts with it, to measure etcd's latency under little load. */
+/**
+ * The smallest transaction size, as a fraction of the maximum size. Writing starts at this size, to measure etcd's latency under little
+ * load.
+ */
 const SHARE_MIN = 1 / 4;
 const SHARE_STEP = 1 / 16;
 /**
@@ -18,7 +21,7 @@ const SLOW_REST_MS_MAX = 50;
 
 /**
  * Throttles writes to etcd by adapting the size of transactions, the number in flight, and the pause between them. etcd applies
- * transactions one at a time, so a latency above the lowest measured one means that other clients are being delayed too.
+ * transactions one at a time. So if the latency rises above the lowest value measured so far, other clients are being delayed too.
  */
 export class WritePace {
   #smoothedMs: number | undefined;

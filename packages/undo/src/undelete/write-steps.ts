@@ -24,7 +24,7 @@ const REBASES_MAX = 8;
 export interface WriteStep extends ConditionalPut {
   /** Lower stages are written first. */
   stage: number;
-  /** Whether the value only sets a deletionTimestamp, so that a key that is already deleted needs no write. */
+  /** True if the write only sets a deletionTimestamp. The write is then unnecessary if the key has already been deleted. */
   isDeletion?: boolean;
   object?: ObjectLocation | undefined;
 }
@@ -33,7 +33,7 @@ export interface WriteOptions {
   store: TargetStore;
   /** TTL that a lease was granted with, in seconds. */
   ttlOf: (lease: bigint) => number;
-  /** The leases that still exist. Their keys are attached to them again. */
+  /** The leases that still exist. A restored key that had one of these leases is attached to the same lease again. */
   liveLeases?: Iterable<bigint> | undefined;
   /**
    * Decides what to do with a key that another client has changed since the plan was made.
@@ -59,8 +59,9 @@ export interface WriteReport {
 }
 
 /**
- * Writes the steps of a plan in transactions of limited size. Writes a key only if it is still at the revision of the plan, so a concurrent
- * write is never overwritten. After an interruption, a new plan finds what was written and continues with the rest.
+ * Makes the planned writes of an undelete or rollback, in transactions of limited size. A key is written only if it has not changed since
+ * planning, so a concurrent write is never overwritten. After an interruption, the caller can plan again. The new plan leaves out the keys
+ * that were already written.
  */
 export async function writeSteps(steps: readonly WriteStep[], options: WriteOptions): Promise<WriteReport> {
   const { clock = systemClock, signal } = options;

@@ -33,7 +33,10 @@ export const diffAnswerSchema = z.object({
       key: keyTextSchema,
       change: z.enum(['created', 'changed', 'deleted']),
       revision: revisionSchema.exactOptional(),
-      /** Set if the change exists only on this earlier timeline, and is missing from `latest`. */
+      /**
+       * Set if a restore has undone the change, so that `latest` does not include it. The value identifies the history before that restore
+       * (the timeline).
+       */
       timeline: timelineSchema.exactOptional(),
       bytes: z.number().int().min(0),
       before: valueSchema.exactOptional(),

@@ -18,8 +18,8 @@ export const fleetRequestSchema = z.strictObject({
   /** The value of `next` from the previous page. */
   after: nameSchema.exactOptional(),
   /**
-   * Refreshes the cached state of repositories from their stores before answering. A name selects that cluster, and `true` selects the 20
-   * oldest cache entries.
+   * Makes the server read repositories from their stores again before answering, instead of using its cache. A cluster name refreshes that
+   * cluster's repository. `true` refreshes the 20 repositories with the oldest cache entries.
    */
   confirm: z.union([z.literal(true), nameSchema]).exactOptional(),
 });
@@ -35,7 +35,7 @@ export const blockedSchema = z.object({
   by: z.string().max(400),
 });
 
-/** The last finished task of a kind, without most of its summary. */
+/** The last finished task of one kind. Only a few fields of the task's result are included. */
 const finishedSchema = z.object({
   at: isoTimeSchema,
   ok: z.boolean(),
@@ -65,7 +65,10 @@ const provenSchema = z.object({
   recoveryMs: z.number().min(0).exactOptional(),
 });
 
-/** The deletion alarms that are still open, because the deletion was not undone and its pin was not released. */
+/**
+ * The deletion alarms that are still open. An alarm stays open until the deletion is undone, or the backup that the alarm protects from
+ * retention is released.
+ */
 const openAlarmsSchema = z.object({
   open: z.number().int().min(1),
   newest: deletionAlarmSchema
@@ -103,29 +106,27 @@ const storedBackupSchema = z.object({
 const lastStoredSchema = z.object({
   full: storedBackupSchema.exactOptional(),
   delta: storedBackupSchema.exactOptional(),
-  /** Time of the last test restore, on any timeline, whose result matched the cluster's data. */
+  /** Time of the last test restore whose result matched the cluster's data. Tests from before a restore of the cluster count too. */
   provenMs: z.number().min(0).exactOptional(),
   proofFailedMs: z.number().min(0).exactOptional(),
-  /** When the oldest timeline began. */
+  /** When the oldest backed-up history of the cluster (its oldest timeline) began. */
   beganMs: z.number().min(0).exactOptional(),
-  /** The cluster of the newest timeline was restored from a snapshot. */
+  /** True if the cluster's current history (its newest timeline) began with a restore from a snapshot. */
   isRestored: z.boolean().exactOptional(),
 });
 
-/**
- * What a restorer found when it last read the repository. If the result lists a problem whose id a client does not know, the client skips
- * that problem.
- */
+/** What the restore service found when it last read the repository. A client skips any listed problem whose id it does not know. */
 const repositoryReadingSchema = z.object({
   /** When the restorer began to read the repository. */
   at: isoTimeSchema,
   /**
-   * After this time the result is outdated, unless it is refreshed. Restorers up to version 0.5 send neither this field nor `invariants`.
+   * The time after which this result is outdated, unless it is refreshed. Servers of etcd-ops 0.5 and earlier send neither this field nor
+   * `invariants`.
    */
   expiresAt: isoTimeSchema.exactOptional(),
   /** The results of the repository checks `chain`, `keys` and `records`. Each is `yes`, `no` or `unknown`. */
   invariants: z.record(z.string(), z.string()).exactOptional(),
-  /** The newest state that could be restored from the store at that time. */
+  /** The newest state that could be restored from the store when the repository was read. */
   restorable: durableStateSchema.exactOptional(),
   /** The backups are encrypted, and the restorer has no key for them. */
   lacksKey: z.literal(true).exactOptional(),
@@ -133,7 +134,7 @@ const repositoryReadingSchema = z.object({
   isPlainText: z.literal(true).exactOptional(),
   /** The newest successful test restore, which another host may have recorded. */
   proven: provenSchema.exactOptional(),
-  /** The last backups and test restores, for the metrics. Restorers up to 0.9 do not send them. */
+  /** The last backups and test restores, for the metrics. Servers of etcd-ops 0.9 and earlier do not send this field. */
   lastStored: lastStoredSchema.exactOptional(),
   /** The record of a test restore cannot be read. */
   hasUnreadableProof: z.literal(true).exactOptional(),
@@ -160,11 +161,11 @@ export const clusterReportSchema = z.object({
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),
   proven: provenSchema.exactOptional(),
-  /** Restorers up to 0.5 do not send the store. */
+  /** The location of the cluster's backup store. Servers of etcd-ops 0.5 and earlier do not send this field. */
   store: storeLocationSchema.exactOptional(),
   /** Set if an upload to the store's server has failed, for any cluster, and no upload to that server has succeeded since. */
   storeOutage: z.object({ code: z.string(), at: isoTimeSchema }).exactOptional(),
-  /** The secondary stores. Each has a copy of everything that was uploaded before its `copiedAt`. */
+  /** The secondary stores. Each has a copy of everything that was uploaded to the primary store before the time in `copiedAt`. */
   destinations: z
     .array(
       z.object({
@@ -210,8 +211,8 @@ export const fleetAnswerSchema = z.object({
   /** For a request with `confirm`: whether the stores responded in time. */
   confirmed: z.boolean().exactOptional(),
   /**
-   * The outcome of the last `apply`. `forgotten` lists the clusters that the fleet had before it was rebuilt, and is absent if they are
-   * unknown.
+   * The outcome of the last `etcd-ops apply`. If the deployment was rebuilt, `forgotten` lists the clusters that it had before. `forgotten`
+   * is absent if those clusters are unknown.
    */
   lastApply: lastApplySchema.extend({ forgotten: z.array(z.string()).exactOptional() }).exactOptional(),
   /** The value to send as `after` for the next page. It is absent on the last page. */

@@ -46,7 +46,10 @@ export const historyAnswerSchema = z.object({
       /** The timeline of the revision. It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
-      /** Replaces `time` if only an upper bound of the time is known. The revision may be much older. */
+      /**
+       * Replaces `time` if it is known only that the revision was written before this time. The revision may have been written much
+       * earlier.
+       */
       before: isoTimeSchema.exactOptional(),
       key: keyTextSchema,
       change: z.enum(['put', 'delete']),

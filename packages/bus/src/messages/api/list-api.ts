@@ -24,7 +24,7 @@ export const listAnswerSchema = z.object({
       compactRevision: z.number().int().min(-1),
       createdAt: isoTimeSchema,
       bytes: z.number().int().min(0),
-      /** When the cluster was last seen in this state or an earlier one; absent when no time is known. */
+      /** The last time at which the cluster was seen at or below this revision. The field is absent if no time is known. */
       seenAt: isoTimeSchema.exactOptional(),
       /**
        * Why the snapshot was taken. Snapshots with the cause `compact` or `import` were built from other backups instead of being taken

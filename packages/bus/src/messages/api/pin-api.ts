@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 import { warningsShape } from '../warnings-shape.ts';
 
-/** `etcdops.pin`: keeps a restore point regardless of retention, or releases a pin. */
+/** `etcdops.pin`: creates or releases a pin. A pin keeps a point in time restorable, regardless of the retention policy. */
 export const pinRequestSchema = z.strictObject({
   cluster: nameSchema,
   revision: revisionSchema.min(1).exactOptional(),

@@ -18,7 +18,7 @@ export const planAnswerSchema = z.object({
   revision: revisionSchema,
   /** The object key of the full snapshot that the restore starts from. */
   full: z.string(),
-  /** True if that snapshot is newer than the wanted revision, so that its later changes are dropped. */
+  /** True if the full snapshot is newer than the requested revision. The restore then drops the snapshot's changes after that revision. */
   cutFull: z.boolean(),
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),
@@ -28,8 +28,8 @@ export const planAnswerSchema = z.object({
   /** The members of the restored cluster. The field is absent if the request has neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),
   /**
-   * A note about another restore of the cluster in the last hour. The client may have missed the reply to that restore because of a
-   * timeout.
+   * Tells the user about another restore of the cluster in the last hour. The client may have timed out before it received the reply to
+   * that restore.
    */
   earlier: z.string().exactOptional(),
   ...restoreChosenShape,

@@ -46,7 +46,7 @@ export const momentFactsSchema = z.object({
   revision: revisionSchema,
   /** The compaction revision of the state that was read. Reads at this revision or any later revision are exact. */
   compactRevision: revisionSchema,
-  /** Time by which the revision had been reached. */
+  /** The latest time at which etcd can have written the revision. */
   reached: isoTimeSchema.exactOptional(),
   databaseBytes: z.number().int().min(0).exactOptional(),
   ...warningsShape,
@@ -63,8 +63,8 @@ export const comparedSideSchema = z.object({
 /** Fields of every page of an answer. */
 export const pageShape = {
   /**
-   * The subject to which an empty request is sent for the next page. The subject is valid for a minute. The field is absent on the last
-   * page.
+   * The NATS subject for the next page. The client gets that page by sending an empty request to this subject within a minute. The field is
+   * absent on the last page.
    */
   next: z.string().max(512).exactOptional(),
   /** Set if the page is not ready, because the point in time is still being loaded. The client then requests `next`. */

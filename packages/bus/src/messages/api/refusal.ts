@@ -11,15 +11,15 @@ const correctionSchema = z.object({
 export type Correction = z.infer<typeof correctionSchema>;
 
 /**
- * Describes why a request failed. The console and the operator show `message` and `remedy` to users who may have access to only some
- * clusters, so these fields must not name any other cluster than the requested one. Only the fields `clusters` and `correction` may name
- * other clusters, because no release shows these two fields to such users.
+ * Describes why a request failed. The console and the Kubernetes operator show `message` and `remedy` to users who may have access to only
+ * some clusters. These two fields must therefore name only the requested cluster. The fields `clusters` and `correction` may name other
+ * clusters, because no release shows those fields to users with limited access.
  */
 export const refusalSchema = z.object({
   code: z.string(),
   message: z.string(),
   remedy: z.string().exactOptional(),
-  /** The first known cluster names, if the request does not name a known cluster. */
+  /** If the request does not name a known cluster, this lists the names of known clusters. A long list is truncated. */
   clusters: z.array(z.string()).exactOptional(),
   /** How many names `clusters` leaves out. */
   moreClusters: z.int().exactOptional(),

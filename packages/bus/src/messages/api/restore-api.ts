@@ -79,7 +79,7 @@ export type RestoreRequest = z.infer<typeof restoreRequestSchema>;
 export const restoreAnswerSchema = z.object({
   id: nameSchema,
   target: restoreTargetSchema,
-  /** The restore counts as failed if no restorer of its pool has become available by then. */
+  /** The restore fails if no restore service in the requested worker pool has become available by this time. */
   startBefore: isoTimeSchema.exactOptional(),
   /** The absolute time to which the request's `time` was resolved. */
   time: isoTimeSchema.exactOptional(),
@@ -90,13 +90,13 @@ export const restoreAnswerSchema = z.object({
   /** Why the state is `failed`, in the form of every error of the API. */
   error: refusalSchema.exactOptional(),
   /**
-   * The warnings of the plan. Once the job is done, `summary` has all warnings, and only the warning about missing changes is repeated
-   * here.
+   * The warnings from planning the restore. Once the job is done, all warnings are in `summary`, and this field repeats only the warning
+   * about missing changes.
    */
   warnings: z.array(z.string()).exactOptional(),
   /**
-   * A note about another restore of the cluster in the last hour. The client may have missed the reply to that restore because of a
-   * timeout.
+   * Tells the user about another restore of the cluster in the last hour. The client may have timed out before it received the reply to
+   * that restore.
    */
   earlier: z.string().exactOptional(),
   /** The command that shows the job. */

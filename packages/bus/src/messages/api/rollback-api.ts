@@ -46,8 +46,8 @@ export const rollbackRequestSchema = z.strictObject({
   /** Undoes the most recent change of the single selected key or object. It is given instead of a point in time. */
   lastChange: z.boolean().exactOptional(),
   /**
-   * The text that the user entered for `time`. A relative time such as `10m` means a different revision each time it is parsed. This text
-   * lets a repeated request resume an interrupted rollback with the original revision.
+   * The text that the user entered for `time`. A relative time such as `10m` means a different revision each time it is parsed. If a
+   * request with the same text is repeated after an interruption, the rollback resumes with the revision that was originally chosen.
    */
   timeText: z.string().min(1).max(200).exactOptional(),
   ...rollbackOptionsShape,

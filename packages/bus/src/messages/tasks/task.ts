@@ -64,7 +64,7 @@ export type TaskInput = z.input<typeof taskSchema>;
 /** The task of one kind. */
 export type TaskOf<K extends Task['kind']> = Extract<Task, { kind: K }>;
 
-/** The highest task version of a kind that this etcd-ops can read. */
+/** Returns the newest version of the task format that this release of etcd-ops can read, for the given kind of task. */
 export function taskVersionMax(kind: Task['kind']): number {
   return kind === 'restore' ? RESTORE_TASK_VERSION : 1;
 }
