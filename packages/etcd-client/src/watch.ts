@@ -205,7 +205,7 @@ export class Watch {
     else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason: cancelReason });
   }
 
-  /** Reopens the watch with a new token if the old token has expired. This is done only if the watch has not received anything yet. */
+  /** Reopens the watch with a new token if the old token has expired. This happens at most once, and only before anything has arrived. */
   #loginAgain(failure: CallStatus): boolean {
     if (this.#created || this.#loggedInAgain || this.#token === undefined) return false;
     if (!this.#connection.watchNeedsLogin(failure, this.#token)) return false;
