@@ -215,8 +215,8 @@ export const deletionWatchSchema = z.object({
       /** Later deletions that match this pattern are added to this alarm's series. */
       pattern: z.string().exactOptional(),
       /**
-       * The newest deletion that this alarm covers. If another deletion follows shortly under the same prefix (`scope`), it raises no new
-       * alarm.
+       * The newest deletion that this alarm covers. `scope` is the key prefix of its API server, or '' for non-Kubernetes keys. If another
+       * deletion follows shortly in the same scope, it raises no new alarm.
        */
       last: z.object({ id: deletionIdSchema, scope: z.string(), atMs: z.number(), endMs: z.number() }).exactOptional(),
     }),
