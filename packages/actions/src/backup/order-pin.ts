@@ -3,7 +3,10 @@ import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } fro
 import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
 import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
 
-/** The timeout for a restorer service to create a tagged pin. To create one, the restorer lists the repository and plans a restore. */
+/**
+ * How long a restorer service may take to create a pin, which protects a revision from deletion. It must list the repository and plan a
+ * restore.
+ */
 export const TAGGED_PIN_MS = 60_000;
 /** Extra time to wait for the reply, so that the restorer's own timeout error arrives first. */
 const REPLY_MS = 2_000;
@@ -17,8 +20,8 @@ interface NewPin {
 type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
 
 /**
- * Requests a pin from the services, and retries after a timeout. The request has a tag, so that a retry can recognise a pin that an earlier
- * attempt has already created.
+ * Asks the services for a pin, which protects a revision from deletion, and retries after a timeout. The request has a tag, so that a retry
+ * can recognise a pin that an earlier attempt has already created.
  */
 export async function orderPin(
   bus: Bus,

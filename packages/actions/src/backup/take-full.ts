@@ -39,8 +39,8 @@ export async function takeFull(
   { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
-  // The request is not retried if it times out. The services may still carry it out, and the resulting snapshot would get no pin. A
-  // recovery does not wait for busy services.
+  // The request is not retried if it times out. The services may still take the snapshot, and this command would then not pin it against
+  // deletion. During a recovery, the command does not wait for busy services either.
   const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
     const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
@@ -93,7 +93,10 @@ export async function storedByServices(
   }
 }
 
-/** Throws the store's error if an earlier snapshot task is waiting out an outage. That task blocks new requests until the store is back. */
+/**
+ * Throws the store's error if an earlier snapshot task is waiting for an unreachable store. That task blocks new requests until the store
+ * is back.
+ */
 async function requireStore(bus: Bus, cluster: string): Promise<void> {
   const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
   const outage = clusters[0]?.failures?.find(

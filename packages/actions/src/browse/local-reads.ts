@@ -203,7 +203,7 @@ export class LocalReads implements Reads {
   }
 
   /**
-   * Returns the selected keys with their values. It serves a console that can connect to the running cluster, but cannot read the backups
+   * Returns the selected keys with their values. A console calls this if it can connect to the running cluster, but cannot read the backups
    * itself.
    */
   async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentKeys> {
@@ -263,8 +263,8 @@ export class LocalReads implements Reads {
   }
 
   /**
-   * Runs `read` with the requested state open, and with the later state `since` if there is one. The later state is opened first. Its
-   * database usually still has the history of the earlier state, which saves a second restore.
+   * Opens the requested state and, if given, the later state `since`, and runs `read`. The later state is opened first, because its
+   * database usually also contains the revisions of the earlier state. This saves a second restore.
    */
   async #withBoth<Result>(
     { cluster, moment }: MomentPlace,

@@ -26,7 +26,7 @@ export interface SnapshotChoice {
 
 /** The backups for an undelete that was requested in the console. */
 export interface PageBackups {
-  /** The backups, or the selected keys that a restorer has read from them. */
+  /** Either the backups themselves, or the selected keys, which the restorer service has already read from the backups. */
   backups: UndeleteBackups | SavedKeys;
   /** The flags with which a command connects to the same backups. */
   flags: readonly string[];
@@ -39,7 +39,8 @@ export interface MomentPlace {
 }
 
 /**
- * The data that the gateway serves. `LocalReads` reads repositories and files on this machine; another implementation may query services.
+ * The queries that the gateway (the console's HTTP server) answers. `LocalReads` reads repositories and files on this machine. Another
+ * implementation may query services.
  */
 export interface Reads extends AsyncDisposable {
   clusters(): Promise<Cluster[]>;
@@ -59,7 +60,7 @@ export interface Reads extends AsyncDisposable {
   searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage>;
   value(place: MomentPlace, query: ValueQuery): Promise<Value>;
   history(cluster: string, query: HistoryQuery): Promise<History>;
-  /** Returns the timeline that the running cluster continues, or undefined if it continues no timeline in the backups. */
+  /** Returns which history (timeline) in the backups the running cluster is continuing, or undefined if it continues none of them. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
   deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
   /**
@@ -67,7 +68,7 @@ export interface Reads extends AsyncDisposable {
    * `now`. For a fleet, `now` defaults to the newest backup.
    */
   planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
-  /** Keeps the backups that an undelete needs open while `use` runs. */
+  /** Opens the backups that an undelete needs, and keeps them open while `use` runs. */
   withBackups<Result>(
     place: MomentPlace,
     request: PlanRequest,

@@ -44,7 +44,7 @@ import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
 
 export interface ServicesReport {
-  /** The cluster's report. It is absent if the services have not responded, or do not manage the cluster. */
+  /** The services' status report for the cluster. It is absent if the services have not responded, or do not manage the cluster. */
   report?: ClusterReport | undefined;
   /** The problems of the daemon or fleet as a whole. */
   problems: HealthProblem[];
@@ -66,17 +66,19 @@ export interface CheckRequest {
   fullProbe?: boolean | undefined;
   /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
-  /** Whether the check fails if a deletion alarm is still active. An active alarm is recognised by its pin. */
+  /**
+   * Whether the check fails while a deletion alarm is active. An alarm counts as active if its pin (a protected revision) is in the store.
+   */
   deletions: boolean;
   limits: AgeLimits;
   /**
-   * Requests the status report from the services. `pins` are the pins in the repository. The report can add health problems to the result,
-   * but does not change any finding.
+   * Requests the status report from the services. `pins` lists the repository's revisions that are protected from deletion. The report can
+   * add health problems to the result, but does not change the outcome of any single check.
    */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
   /** Returns the health problems of this host. It is called only if there is no report from the services. */
   findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
-  /** Returns why the daemon on this host is not backing up, if it is running but idle. */
+  /** If the daemon on this host is running but is not backing up, returns the reasons. */
   findIdleDaemon?: () => HealthProblem[] | undefined;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
@@ -152,8 +154,8 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
 }
 
 /**
- * Returns whether a daemon once wrote to this repository, but no daemon is active now. It is false for an off-site copy, which has no
- * daemon records, and for a repository of one-off backups, which has no deltas.
+ * Returns whether a daemon once wrote to this repository, but no daemon is active now. The result is false for an off-site copy, because a
+ * copy has no daemon records. It is also false for a repository without deltas, which holds only one-off backups.
  */
 function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
   const writing = entries.filter(({ record }) => record.state === 'writes');
@@ -174,8 +176,8 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: Checke
   // A past state of the primary store cannot be compared with the current off-site copy.
   if (store.asOfMs !== undefined) return [];
   const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
-  // An off-site copy inherits the list of copy destinations from the primary store. Only the primary store has daemon records, which is how
-  // the two are distinguished.
+  // An off-site copy inherits the list of copy destinations from the primary store. To tell the two stores apart, look for daemon records,
+  // which only the primary store has.
   const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
   return [
     ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),

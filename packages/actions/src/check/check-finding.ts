@@ -17,9 +17,9 @@ export interface CheckFinding {
   why: LocalizedText;
   /** What to do about a warning or failure. */
   remedy?: Remedy;
-  /** The code of a warning or failure determines the exit code. */
+  /** The error code of a warning or failure. It determines the command's exit code. */
   code?: ErrorCode;
-  /** Whether the store supports a feature that the full probe has tested. */
+  /** Whether the store supports the tested feature. It is set by the full probe, which tests every store feature that backups rely on. */
   answer?: 'yes' | 'no' | 'unknown';
 }
 

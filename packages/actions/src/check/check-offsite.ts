@@ -126,7 +126,7 @@ async function judgeCopy(
 
 /** Runs the same checks of the stored objects as for the primary store. */
 function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined {
-  // Look for damaged objects directly if there is no usable full snapshot. The usual checks would then report only that there is no backup.
+  // Without a usable full snapshot, the usual checks report only that there is no backup. In that case, look for damaged objects directly.
   const [object] = facts.newestFull === undefined ? facts.damaged : [];
   if (object !== undefined) {
     const why = { en: `${object.key} is damaged: ${object.reason}`, zh: `${object.key} 已损坏：${object.reason}` };
@@ -140,8 +140,8 @@ function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined
 }
 
 /**
- * Returns whether the last copy run finished. A run writes its receipt last, so a backup that is newer than the receipt means that a run is
- * still in progress or was interrupted.
+ * Returns whether the most recent copy to the off-site store finished. Each copy run ends by writing a receipt file. A backup that is newer
+ * than the receipt therefore means that a run is still in progress or was interrupted.
  */
 function isCopyComplete({ timelines, receivedAtMs }: Inventory): boolean {
   return timelines.every(({ fulls, deltas }) =>

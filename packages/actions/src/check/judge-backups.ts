@@ -27,7 +27,9 @@ const SUBJECTS = {
 } satisfies Record<string, LocalizedText>;
 type FindingId = keyof typeof SUBJECTS;
 
-/** The finding, level and error code under which `check` reports each problem of a repository. Monitoring scripts depend on them. */
+/**
+ * Maps each problem of a repository to the id, level and error code that `check` reports for it. Monitoring scripts depend on these values.
+ */
 export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof fail, ErrorCode]>> = {
   'no-backup': ['backup.full', fail, 'NO_BACKUP'],
   'full-old': ['backup.full', fail, 'BACKUP_STALE'],
@@ -47,8 +49,8 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
 };
 
 /**
- * Returns the findings of `etcd-ops check` about the backups. Each of the `SUBJECTS` gets a warning or failure for each of its problems. A
- * subject without problems reports what was observed, such as the age of the newest full snapshot.
+ * Returns the results of `etcd-ops check` for the backups, grouped by the topics in `SUBJECTS`. Each problem of a topic becomes a warning
+ * or a failure. For a topic without problems, the result says what was observed, such as the age of the newest full snapshot.
  */
 export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
   // The age of the last test restore affects the exit code only if the user has specified a limit for it.
@@ -191,7 +193,10 @@ export function unknownBackups(error: EtcdOpsError): CheckFinding {
   return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
 }
 
-/** Fails `check --deletions` for each deletion alarm that still has a pin. The pin is the only record of an alarm in the store. */
+/**
+ * Fails `check --deletions` for each active deletion alarm. The store records an alarm only as a pin, which protects a revision from
+ * deletion.
+ */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
   if (pins.length === 0) {

@@ -8,7 +8,7 @@ export interface BehaviourFacts {
   /** The key prefix of the probe's test objects. */
   prefix: string;
   results: BehaviourResult[];
-  /** All objects of the probe were deleted again. */
+  /** True if all test objects were deleted after the probe. */
   isClean: boolean;
 }
 

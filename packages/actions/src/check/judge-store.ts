@@ -10,9 +10,9 @@ export interface ProbeFacts {
   write: true | EtcdOpsError;
   read?: 'same' | 'other' | EtcdOpsError;
   list?: boolean | EtcdOpsError;
-  /** Whether a second conditional put was refused and changed nothing. */
+  /** Whether the store refused a repeated put-if-absent of the same key, and left the object unchanged. */
   conditional?: boolean | EtcdOpsError;
-  /** The result of reading back a multipart upload, with the same values as `read`. */
+  /** The result of reading back a multipart upload: the same content, other content, or an error. */
   multipart?: 'same' | 'other' | EtcdOpsError;
   remove?: true | EtcdOpsError;
   /** Whether the test object could not be deleted because it is locked. */

@@ -28,9 +28,9 @@ export function judgeChanges(view: VersionsView): CheckFinding[] {
 }
 
 /**
- * Reports until when the bucket's object locks protect the backups. A revision is protected only while its full snapshot and all deltas up
- * to it are locked. Warns if the newest revision is unprotected. Also warns if an object that the newest revision needs is unlocked long
- * before the newest delta.
+ * Reports how long the bucket's object locks protect the backups. A revision is protected only while its full snapshot and all deltas up to
+ * that revision are locked. Warns if the newest revision is unprotected. Also warns if the newest revision needs an object whose lock
+ * expires long before the lock of the newest delta.
  */
 export function judgeProtection(protection: Protection, nowMs: number): CheckFinding[] {
   const about = { id: 'backup.protection', what: { en: 'protected by locks', zh: '锁定保护' } };
@@ -54,8 +54,8 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
     en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a user with a special permission can remove these locks' : ''}`,
     zh: `revision ${revision} 保护至 ${until}${older.zh}${isLiftable ? '；拥有特殊权限者可解除这些锁定' : ''}`,
   };
-  // Unless locks are extended, a full snapshot's lock expires before the locks of its later deltas, which last until `couldBeMs`. Warn if
-  // the earlier expiry cuts the remaining protection time by more than half.
+  // Unless locks are extended, a full snapshot's lock expires before the locks of the deltas that follow it. The deltas are locked until
+  // `couldBeMs`. Warn if the snapshot's expiry cuts the remaining protection time by more than half.
   const isShort = newest.couldBeMs !== undefined && newest.untilMs - nowMs < (newest.couldBeMs - nowMs) / 2;
   if (!isShort) return [ok({ ...about, why })];
   const newer = shown(newest.couldBeMs!);

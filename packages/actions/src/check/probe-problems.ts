@@ -10,7 +10,7 @@ const OUTAGES: readonly ProblemId[] = [
   'majority-elsewhere',
 ];
 
-/** Maps the id of a finding to the health problems that would explain it. `REPORTED_AS` has further pairs, for the backups. */
+/** Maps the id of a check to the health problems that would explain its failure. The checks of the backups are mapped in `REPORTED_AS`. */
 const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
   'etcd.endpoint': [...OUTAGES, 'member-down', 'member-returned', 'member-joining'],
   'etcd.quorum': OUTAGES,
@@ -26,7 +26,8 @@ const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
 
 /**
  * Converts the warnings and failures of `etcd-ops check` (findings) into generic health problems, so that a new check does not need its own
- * problem id. A finding is skipped if one of `problems` already explains it. For example, `no-quorum` explains a failed `etcd.quorum`.
+ * problem id. A finding is skipped if an entry of `problems` already explains it. For example, the problem `no-quorum` explains why the
+ * check `etcd.quorum` failed.
  */
 export function probeProblems(findings: readonly CheckFinding[], problems: readonly HealthProblem[]): HealthProblem[] {
   return findings.flatMap((finding): HealthProblem[] => {

@@ -23,7 +23,7 @@ export interface InspectOptions {
   probe: boolean;
   /** Whether to also test every store feature that backups rely on. It requires `probe`. */
   fullProbe?: boolean | undefined;
-  /** Whether the probe also makes a multipart upload, as a full snapshot does. That sends one whole part, by default 5 MiB. */
+  /** Whether the probe also tests a multipart upload, which full snapshots use. The test uploads one whole part, by default 5 MiB. */
   multipart?: boolean;
   signal: AbortSignal;
 }
@@ -70,8 +70,8 @@ function keyPrefix(spec: StoreSpec): string {
 }
 
 /**
- * Writes, reads, lists and deletes two small objects below the cluster's prefix, under keys that readers of a repository ignore. The
- * objects are deleted even if a step fails.
+ * Writes, reads, lists and deletes two small objects below the cluster's prefix. Programs that read the repository ignore the keys of these
+ * objects. The objects are deleted even if a step fails.
  */
 async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
   const body = randomBytes(64);
@@ -87,7 +87,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     return { key, write };
   }
   const probe: ProbeFacts = { key, write };
-  // The second key starts with the first one, like the keys of a full snapshot and its manifest.
+  // The second object's key begins with the first object's key. The keys of a full snapshot and its manifest are related in the same way.
   const neighbour = `${key}-2`;
   const written = [key];
   try {
@@ -110,7 +110,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
       return found.every((object) => object?.bytes === body.length);
     });
   } finally {
-    // An error is ignored here, because the deletion of the first object reports the same error.
+    // An error is ignored here, because deleting the other test object would fail with the same error, and that failure is reported.
     await store.delete([neighbour]).catch(() => undefined);
     probe.remove = await orError(async () => {
       await store.delete([key]);
@@ -135,7 +135,8 @@ async function tryMultipart(
       return (await store.get(key, { offset: -border.length, signal })).equals(border) ? 'same' : 'other';
     });
   } finally {
-    // An error is ignored here: the small probe reports a refused deletion, and a later check deletes an object that was locked.
+    // An error is ignored here. If deletions are refused, the test with small objects reports it. If this object is locked, a later check
+    // deletes it.
     await store.delete([key]).catch(() => undefined);
   }
 }

@@ -14,8 +14,9 @@ interface ApplyContext extends Pick<
 }
 
 /**
- * Builds the planned full snapshot, checks it and stores it.
- * @throws EtcdOpsError NOTHING_TO_DO if the newest full snapshot has the newest revision and is compacted; those of `storeCompacted`.
+ * Builds the planned full snapshot, checks it and uploads it.
+ * @throws EtcdOpsError NOTHING_TO_DO if the newest full snapshot has the newest revision and is compacted. Also the errors of
+ * `storeCompacted`.
  */
 export async function applyCompaction(
   { inventory, plan, compactAt }: CompactPlan,
@@ -43,8 +44,8 @@ export async function applyCompaction(
 }
 
 /**
- * Throws NOTHING_TO_DO if the newest full snapshot is already compacted at the requested revision. The new snapshot would have the same
- * rows.
+ * Throws NOTHING_TO_DO if the newest full snapshot is already compacted at the requested revision. A new snapshot would contain exactly the
+ * same key versions.
  */
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;

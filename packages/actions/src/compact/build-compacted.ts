@@ -36,21 +36,23 @@ export interface BuildOptions {
 export interface BuiltStore {
   /** The database file, compacted, without etcd's trailing hash. */
   path: string;
-  /** The plan that the file was built from: the given plan, or an alternative that avoids a damaged object. */
+  /** The backup files that the database was built from. They differ from the given plan if a damaged file had to be avoided. */
   plan: RestorePlan;
   report: CompactStoreReport;
-  /** The hash of the restored rows, which equals that of the new file. */
+  /** The HashKV of the restored database. The compacted file has the same hash. */
   hash: HashKVResult;
 }
 
 /**
- * The placeholder member for the temporary restore. It never runs: only its database is used, and every restore writes a new membership.
+ * The placeholder member for the temporary restore. This member is never started, and only its database is used. Its name and URL do not
+ * matter, because every later restore writes a new membership.
  */
 const SCRATCH_CLUSTER = [{ name: 'compact', peerUrls: ['http://localhost:2380'] }];
 
 /**
- * Restores a plan in a temporary directory, and writes a compacted copy of the database, which becomes the new full snapshot.
- * @throws EtcdOpsError of restore and compaction; PROOF_FAILED if the hash of the new file differs from that of the restored rows.
+ * Restores the planned backups in a temporary directory, and writes a compacted copy of the database. The copy becomes the new full
+ * snapshot.
+ * @throws EtcdOpsError of restore and compaction; PROOF_FAILED if the copy and the restored database have different hashes.
  */
 export async function buildCompacted(options: BuildOptions): Promise<BuiltStore> {
   return await layeredIfSound((isLayered) => build(options, isLayered));
@@ -75,7 +77,7 @@ async function restoreInScratch(
   how: { keepHistory: KeepHistory; isLayered?: boolean },
 ): Promise<RestoreAroundReport & { path: string }> {
   const dataDir = join(scratch, 'restored');
-  // An earlier attempt that met a damaged object may have left its files.
+  // If an earlier attempt failed on a damaged backup file, its files may still be in this directory.
   await rm(dataDir, { recursive: true, force: true });
   const report = await restoreAround({
     ...how,
@@ -94,8 +96,8 @@ async function restoreInScratch(
 }
 
 /**
- * Restores and compacts the database. With `isLayered`, a local full snapshot is not copied. The restored database then has only some of
- * its pages, and the others are read from the snapshot file (`lower`).
+ * Restores and compacts the database. With `isLayered`, a full snapshot on the local disk is not copied. The restored file then contains
+ * only some of the database pages. The remaining pages are read from the snapshot file (`lower`).
  */
 async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { compactAt, scratch, signal, onProgress } = options;
@@ -106,8 +108,8 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };
-  // A database that is compacted at its newest revision holds exactly the rows that HashKV covers. In that case, the source's hash is
-  // computed while copying, and the new file's hash during the integrity check. This saves reading both files again.
+  // A database that is compacted at its newest revision holds exactly the key versions that HashKV covers. In that case, the restored
+  // database is hashed while it is copied, and the copy is hashed during its integrity check. This saves reading both files again.
   const isAtHead = compactAt === revision;
   const expected = isAtHead ? report.hash : await computeHash(restored, range, lower);
   using file = BoltFile.open(path);

@@ -13,7 +13,7 @@ import { parseDuration } from '@etcd-ops/texts/parse';
 import { compactRequestSchema, type CompactRequest } from './compact-request.ts';
 
 export interface CompactPlan {
-  /** The inventory, without the full snapshots that hold too little history. */
+  /** The list of backup files. It omits the full snapshots whose history begins after the oldest revision that must be kept. */
   inventory: Inventory;
   plan: RestorePlan;
   /** Every revision from this one on can be restored from the new full snapshot. */
@@ -46,8 +46,8 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const holding: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // Full snapshots with too little history were omitted, so the remaining chain may end at a gap before the newest revision. `allowOlder`
-  // accepts that here, and the check below reports it as too little history.
+  // Full snapshots with too little history were omitted, so the remaining backups may not reach the newest revision. `allowOlder` prevents
+  // an error here. The check below then reports that there is too little history.
   const plan = await planRestoreFrom(store, holding, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
@@ -86,8 +86,8 @@ async function resolveCompactRevision(
 }
 
 /**
- * Returns the first revision of the longest chain that leads to the newest revision. If the backups have less history than requested, or
- * have a gap, the history is kept from this revision on.
+ * Returns the first revision of the longest unbroken run of backups that leads to the newest revision. If the backups have less history
+ * than requested, or have a gap, the history is kept from the returned revision on.
  */
 function wholeHistory(inventory: Inventory, { timeline, revision }: { timeline: number; revision: number }): number {
   const leading = inventory.timelines

@@ -13,8 +13,8 @@ import type { ListedBackups } from '../moment/listed-backups.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 
 /**
- * How long a new watcher is assumed to be catching up. Revisions that it receives within this time of its first revision may have been
- * written before it started.
+ * How long a newly started etcd watch is assumed to be catching up, counted from the first revision that it receives. Revisions that arrive
+ * during this time may have been written before the watch started.
  */
 const CATCH_UP_MS = 30_000;
 
@@ -77,9 +77,9 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
 }
 
 /**
- * Checks whether the capture paused right after `revision`, which shows as a new epoch. If so, returns the last revision that the watcher
- * received while catching up. Changes made during a pause get the time of the catch-up, so they may be older than their timestamps. Pauses
- * inside a merged delta cannot be detected.
+ * Checks whether the capture of changes paused right after `revision`. A pause shows as a new epoch number in the next delta. If there was
+ * a pause, returns the last revision that the watcher received while catching up. Changes made during a pause are timestamped when they are
+ * received, so they may be older than their timestamps. Pauses inside a merged delta cannot be detected.
  */
 async function endOfCatchUp(
   { store, inventory, identities }: ListedBackups,
@@ -92,7 +92,7 @@ async function endOfCatchUp(
     deltas.findLast(({ last }) => last === revision),
     deltas.find(({ first }) => first === revision + 1),
   ];
-  // An earlier cutoff may have deleted the preceding delta, whose epoch is needed for the comparison.
+  // The epoch number of the preceding delta is needed for the comparison, but an earlier cutoff may have deleted that delta.
   const isCutThere =
     own === undefined && fulls.some((full) => full.revision === revision && full.manifest.cause === 'compact');
   if (next === undefined || isCutThere) return revision;

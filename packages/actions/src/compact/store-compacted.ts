@@ -5,12 +5,11 @@ import { storeFull } from './store-full.ts';
 
 export interface StoreCompactedOptions extends BuildOptions {
   packing: Packing;
-  /** Whether the full snapshot only serves to shorten a chain. See `interim` in the manifest. */
-  isInterim?: boolean;
   /**
-   * A time at which the cluster is known to have had this state. It is given if it may be earlier than the timestamps in the source
-   * backups.
+   * Whether the full snapshot's only purpose is to reduce the number of deltas that a restore must apply. See `interim` in the manifest.
    */
+  isInterim?: boolean;
+  /** A time at which the cluster is known to have had this state. The caller sets it if the source backups may have later timestamps. */
   reachedByMs?: number | undefined;
 }
 
@@ -30,7 +29,10 @@ export async function storeCompacted(options: StoreCompactedOptions): Promise<Co
   return { ...stored, plan: built.plan, report: built.report };
 }
 
-/** Works like `storeCompacted` for an interim full snapshot, and writes less to disk. */
+/**
+ * Works like `storeCompacted`, but writes less to disk. It builds an interim full snapshot, which only saves restores from applying many
+ * deltas.
+ */
 export async function storeInterim(options: StoreCompactedOptions): Promise<Pick<CompactedFull, 'key' | 'manifest'>> {
   return await buildAndStore({ ...options, isInterim: true }, buildInterim);
 }

@@ -16,8 +16,8 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     report = await defragCluster(cluster, options);
   } catch (error) {
     if (!isEtcdOpsError(error, 'DEFRAG_REFUSED')) throw error;
-    // The defragmentation was refused. Disarm the alarm only if every member is known to be below its quota. Without the alarm, the next
-    // run would mistake a full cluster for a healthy one.
+    // The defragmentation was refused. Disarm the alarm only if every member is known to be below its quota. If the alarm were disarmed too
+    // early, the next run would treat a cluster that is out of space as healthy.
     if (!(await disarmIfBelowQuota(cluster, { ...options, isProofNeeded: true }))) throw error;
     logger.info('Space was freed, and the NOSPACE alarm disarmed');
     if (!error.retriable) throw error;

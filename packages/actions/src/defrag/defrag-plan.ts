@@ -15,7 +15,9 @@ export interface DefragLimits {
   skipsUnmeasurableDisks?: boolean;
 }
 
-/** The minimum gain for defragmenting a member that has exceeded its quota. With a smaller gain, the NOSPACE alarm would return at once. */
+/**
+ * A member over its quota is defragmented only if that frees at least this many bytes. Otherwise the NOSPACE alarm would return at once.
+ */
 export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
@@ -32,8 +34,8 @@ export interface LeftAlone {
 }
 
 /**
- * Chooses the next step from a fresh view of the cluster: followers first; the leader last, after handing over its leadership if there is
- * another voter. Nothing is done while any member is unhealthy.
+ * Chooses the next step from a fresh view of the cluster. Followers are defragmented first, and the leader last. If there is another voting
+ * member, leadership is transferred before the leader is defragmented. Nothing is done while any member is unhealthy.
  */
 export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, limits: DefragLimits): DefragStep {
   const problems = healthProblems(view, limits.lagEntriesMax);

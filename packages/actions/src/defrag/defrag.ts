@@ -17,7 +17,10 @@ export interface DefragOptions {
   requestTimeoutMs: number;
   /** How long to wait for the end of a full snapshot; default: 15 minutes. */
   snapshotTimeoutMs?: number;
-  /** Returns whether a full snapshot is running or about to start. The members' metrics show a snapshot only while it is being sent. */
+  /**
+   * Returns whether a full snapshot is running or about to start. etcd's metrics are not enough, because they show a snapshot only while it
+   * is being sent.
+   */
   isFullRunning?: () => Promise<boolean>;
   /**
    * The daemon's state directory. If the data directory of a local member is not found, the member is assumed to use the same disk as this
@@ -145,8 +148,8 @@ class DefragRun {
     const counts = await Promise.all(
       members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),
     );
-    // Check for a pending full snapshot last. A full snapshot that is requested after this check finds the defragmentation running, and
-    // waits for it.
+    // `isFullRunning` is deliberately the final check. If a full snapshot is requested after this check, the snapshot waits for the running
+    // defragmentation.
     return counts.some((count = 0) => count > 0) || (await this.#options.isFullRunning?.()) === true;
   }
 
@@ -223,7 +226,7 @@ class DefragRun {
     this.#options.logger.info({ from: shown(from), to: shown(to) }, 'Leadership moved');
   }
 
-  /** Waits until every member is healthy and the condition holds. It runs after each step of a defragmentation. */
+  /** Waits until every member is healthy and `holds` returns true. This wait follows each step of a defragmentation. */
   async #awaitHealthy(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
     let problems: readonly string[] = [];

@@ -15,8 +15,8 @@ export interface LackOfRoom {
 }
 
 /**
- * Checks whether the second copy of a member's database would fill its disk. The hosts of a cluster are usually alike, so a disk that
- * cannot be measured is assumed to be like the fullest measured disk.
+ * Checks whether the temporary database copy that a defragmentation writes would fill the member's disk. The hosts of a cluster are usually
+ * alike. So if a disk cannot be measured, the fullest measured disk is used in its place.
  */
 export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | undefined {
   const known =

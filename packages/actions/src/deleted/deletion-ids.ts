@@ -4,7 +4,9 @@ import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
 import { listDeleted } from './list-deleted.ts';
 
-/** Maximum number of deletions in one undelete. For each, the state just before it must be opened from the backups. */
+/**
+ * The maximum number of deletions in one undelete. For each deletion, the preceding state of the cluster must be restored from the backups.
+ */
 const DELETIONS_MAX = 200;
 
 /**
@@ -17,7 +19,7 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
   if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
   const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
   // Sort the ids by their leading revision, newest first. The database of a later state usually contains the earlier states too, so opening
-  // it first saves restores.
+  // the latest state first saves restores.
   const ids =
     named?.toSorted((left, right) => Number.parseInt(right, 10) - Number.parseInt(left, 10)) ??
     (await idsSince(request, context));
@@ -26,9 +28,9 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
 }
 
 /**
- * Returns the ids of the deletions since a time, without routine ones (such as expired leases) and those whose keys exist again. If the
- * backups lag behind etcd, it first waits for them to catch up.
- * @throws EtcdOpsError NEWEST_NOT_RESTORABLE or REVISION_NOT_RESTORABLE when the backups do not show all that was deleted since then.
+ * Returns the ids of the deletions since a time. It omits routine deletions, such as expired leases, and deletions whose keys exist again.
+ * If the backups lag behind etcd, it first waits for them to catch up.
+ * @throws EtcdOpsError NEWEST_NOT_RESTORABLE or REVISION_NOT_RESTORABLE if the backups do not cover the whole period.
  */
 async function idsSince(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
   const { backups, cluster, encryption, signal } = context;
@@ -53,8 +55,8 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const [gap] = found.gaps;
   if (gap !== undefined) throw unknownRevisions('REVISION_NOT_RESTORABLE', gap);
   if (found.deletions.length === 0) throw noneSince(found.since);
-  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If every deletion would be
-  // skipped, the newest one is used, so that the plan reports that its keys exist again.
+  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If that leaves no deletion,
+  // the newest one is used anyway, so that the user is told that its keys exist again.
   const open = found.deletions.filter(({ state }) => state !== 'back');
   return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
 }

@@ -20,13 +20,14 @@ import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 
-/** Above this number of keys, their whole folder is read instead of each key. */
+/** If a deletion has more keys than this, their whole folder is read at once instead of key by key. */
 const SINGLE_KEYS_MAX = 1_000;
 
 /**
- * Resolves `undelete --deletion ID` to the keys to restore, in the same form as a search by key returns them. The id refers to one deletion
- * (`48213-a3f9`) or to a whole `accident` (`48213-a3f9-all`), which is a group of deletions in quick succession. Other selectors of the
- * request narrow the keys. If the deletion may have continued after the newest backup, this waits for the backups and searches again.
+ * Finds the keys that `undelete --deletion ID` restores. The result has the same form as the result of a search by key. The id refers to
+ * one deletion (`48213-a3f9`) or to a whole `accident` (`48213-a3f9-all`), which is a group of deletions in quick succession. The request's
+ * other selectors filter these keys. If the deletion may have continued after the newest backup, this function waits for newer backups and
+ * searches again.
  * @throws EtcdOpsError USAGE for an unknown id.
  */
 export async function deletionToUndo(
@@ -144,9 +145,9 @@ function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
 }
 
 /**
- * Returns the deleted keys, each with the revision to restore it from. A `series` deletes keys one by one, so a key may have been edited
- * after the series began. Such a key must be restored with its last value. The deltas are read to find these edits, because deletion
- * summaries omit them.
+ * Returns the deleted keys, each with the revision to restore it from. In a deletion of the type `series`, keys are deleted one by one, so
+ * a key may have been edited after the deletion began. An edited key must be restored with its final value. The deltas are read to find
+ * these edits, because deletion summaries omit them.
  */
 async function withLastValues(
   deletion: ListedDeletion,
@@ -186,7 +187,10 @@ function unknownId(id: string): EtcdOpsError {
   });
 }
 
-/** Builds the error for an alarm that has a pin but no deletion. The alarm may be about a scale-down, but the pin does not record that. */
+/**
+ * Builds the error for a deletion alarm that protected (pinned) a revision, but matches no deletion. The alarm may be about a scale-down,
+ * but the pin does not record the cause.
+ */
 function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [
     `etcd-ops diff ${revision} ${revision + 1}`,

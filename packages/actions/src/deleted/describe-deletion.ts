@@ -18,7 +18,7 @@ interface Surroundings {
   accidents: readonly AccidentParts[];
   /** The revision ranges that could not be read, so that their changes are unknown. */
   unread: DeletedList['gaps'];
-  /** The cluster's current timeline. */
+  /** The number of the cluster's current history (timeline). */
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];

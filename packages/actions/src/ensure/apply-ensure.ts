@@ -66,7 +66,10 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   }
 }
 
-/** Restores the member from the source that the plan chose: the backups, or the state that was `salvaged` from the damaged directory. */
+/**
+ * Restores the member from the planned source. The source is either the backups or the data recovered from the damaged directory
+ * (`salvaged`).
+ */
 async function restore(
   { request, members, backups, salvaged }: EnsureRestore,
   oldTerm: number | undefined,

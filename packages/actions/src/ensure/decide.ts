@@ -5,7 +5,7 @@ import { isForeign, type KnownClusters } from './known-cluster.ts';
 /** The newest restorable state of the repository; undefined when it holds no backup. */
 export interface NewestBackup {
   plan: RestorePlan;
-  /** The digest of the rows of the newest revision, which may be encrypted. It is null if unknown. */
+  /** The digest of the key changes made at the newest revision. The digest may be encrypted, and is null if unknown. */
   digest: string | null;
 }
 
@@ -19,8 +19,8 @@ export type Decision =
   | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
 
 /**
- * The decision for the data directory of a member that was removed from its cluster. It is a refusal, because etcd exits when started on
- * such data, and a restore would start a second cluster.
+ * Refuses the data directory of a member that was removed from its cluster. etcd would exit if it were started on this directory, and a
+ * restore would start a second cluster.
  */
 const REMOVED: Decision = {
   action: 'refuse',
@@ -83,9 +83,10 @@ function decideHealthy(
 
 /**
  * Returns whether the data directory is an outdated copy. A single-member cluster that is behind its own backup has lost writes, for
- * example because an old disk was attached again. A member of a larger cluster is never an outdated copy, because it catches up from the
- * other members. Nor is a member that was restored on purpose. Such a member has started a new raft log, and is recognised by having fewer
- * raft entries than revisions.
+ * example because an old disk was attached again. There are two exceptions:
+ * - A member of a larger cluster catches up from the other members.
+ * - A member that was restored on purpose is meant to be behind. A restore starts a new raft log, so a restored member is recognised by
+ *   having fewer raft entries than revisions.
  */
 function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);

@@ -21,11 +21,13 @@ export interface OwnCluster {
 }
 
 /**
- * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong one. Returns why a timeline's
- * backups belong to another cluster, or undefined without evidence. `writers` are the records that backup daemons leave in the store. A
- * different host, member name or cluster token is not evidence, because all three may change after a disaster. There are two kinds of
- * evidence. Either the record of an earlier daemon matches this host better than the newest daemon's record, or a daemon on another host is
- * still backing up its local etcd.
+ * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong cluster. Returns why a backup
+ * history (timeline) belongs to another cluster, or undefined if there is no evidence of that. `writers` are the records that backup
+ * daemons leave in the store. There are two kinds of evidence:
+ * - The record of an earlier daemon matches this host better than the record of the newest daemon does.
+ * - A daemon on another host is still backing up its local etcd.
+ *
+ * A different host, member name or cluster token is not evidence, because all three may change after a disaster.
  */
 export function whyForeign(
   writers: readonly WriterEntry[],
@@ -40,8 +42,8 @@ export function whyForeign(
     (['host', 'clusterId', 'machine'] as const).some(
       (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
-  // Only consider timelines from before the newest daemon's first timeline. If that daemon continued an existing timeline, it backs up the
-  // same cluster from a new host.
+  // Only consider backup histories (timelines) that began before the newest daemon started writing. If that daemon continued an existing
+  // timeline, it is backing up the same cluster from a new host.
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {
@@ -55,8 +57,8 @@ export function whyForeign(
 }
 
 /**
- * Returns whether a daemon for another cluster, one with different addresses, has started writing to the repository. If so, `whyForeign`
- * decides which cluster owns the timeline.
+ * Returns whether a daemon has started writing backups of a cluster with different addresses to the repository. If so, `whyForeign` decides
+ * which of the two clusters the backups belong to.
  */
 export function isTakeover({ before, now }: LostState, writers: readonly WriterEntry[]): boolean {
   const [earlier, later] = [before, now].map(({ timeline }) =>

@@ -5,7 +5,7 @@ export interface KnownClusters {
   recorded: ReadonlySet<bigint>;
   /** The cluster id that a restore or a new etcd would derive from the given members and cluster token. */
   configured: bigint;
-  /** The cluster id of the newest timeline in the repository. */
+  /** The cluster id in the repository's newest backup history (timeline). */
   newest: bigint | undefined;
 }
 
@@ -18,7 +18,7 @@ export function knownClusters(
   let newest: bigint | undefined;
   for (const { record, fulls } of inventory.timelines) {
     for (const id of [record?.clusterId, ...fulls.map(({ manifest }) => manifest.clusterId)]) {
-      // An import records the cluster id 0 if it does not know the real one.
+      // An imported backup has the cluster id 0 if the real id was unknown.
       if (id === undefined || id === '0') continue;
       newest = BigInt(`0x${id}`);
       recorded.add(newest);

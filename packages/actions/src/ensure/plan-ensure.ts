@@ -73,12 +73,12 @@ export interface EnsureRestore extends Found {
 }
 
 /**
- * What `applyEnsure` will do. Only `restored` changes anything. With `left`, the directory is intact. With `new`, etcd begins an empty
- * cluster, and with `joins` it gets its data from the other members.
+ * What `applyEnsure` will do. `restored` is the only action that changes anything. `left` means that the directory is intact. `new` means
+ * that etcd starts an empty cluster. `joins` means that etcd gets its data from the other members.
  */
 export type EnsureStep = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
 
-/** A plan that deletes its temporary salvaged state when it is disposed. */
+/** An `EnsureStep` that can be disposed. Disposing it deletes the temporary data that was recovered from a damaged directory. */
 export type EnsurePlan = EnsureStep & AsyncDisposable;
 
 /** Exit codes for an unreachable store and for damaged backups. */
@@ -153,8 +153,8 @@ async function nextStep(
 }
 
 /**
- * Warns of each unresolved data loss, in which etcd restarted without its data. The data directory may look intact, and yet be the one that
- * etcd created at that restart.
+ * Warns of each unresolved data loss, in which etcd restarted without its data. The data directory may look intact even though etcd created
+ * it, empty, at that restart.
  */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
@@ -238,8 +238,8 @@ function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: re
 /** Checks that a restore is safe, and chooses its source: the backups, or a newer state salvaged from the damaged directory. */
 async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, signal: AbortSignal): Promise<EnsureStep> {
   const { dataDir, state, reason, request, members, backups, newest } = wanted;
-  // An intact database is replaced only if it is an old copy of the backed-up data, so check that it has not diverged. The check is skipped
-  // for the backups of other tools.
+  // An intact database is replaced only if it is an old copy of the backed-up data. So check that the database has no writes that differ
+  // from the backups. This check is skipped for the backups of other tools.
   if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
     const { store, inventory, identities } = backups;
     if (await hasDiverged({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
@@ -253,7 +253,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const isOnlyMember = members.initialCluster.length === 1;
   if (newest === undefined && !isOnlyMember) throw nothingToRestore(wanted, []);
   const inventory = inventoryOf(backups);
-  // An open loss means that etcd once restarted without its data, so the newest backups may be of an empty cluster.
+  // An unresolved (open) loss means that etcd once restarted without its data, so the newest backups may be of an empty cluster.
   const [loss] = openLosses(inventory);
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });
@@ -274,7 +274,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
     return { ...wanted, salvaged, warnings: [...notes, ...beyond] };
   }
   if (newest === undefined) throw nothingToRestore(wanted, notes);
-  // Refuse to restore an older revision than the last captured one, unless the request allows it.
+  // If the backups end before the newest revision that the daemon captured, refuse the restore unless the request allows this.
   const to = wantedMoment(request);
   const records = await readDaemonRecords({ store: backups.store, inventory }, signal);
   const options = { allowOlder: request.allowOlder, records, signal };
@@ -296,9 +296,10 @@ function capturedTo({ facts }: Warning): number {
 }
 
 /**
- * Returns whether the last revision of a database that is behind the backups differs from the same revision in the backups. If so, the
- * database is not an outdated copy. While no capture was running, it was either restored to an earlier point and written to, or forced into
- * a new cluster. A revision that cannot be compared, because it is compacted or predates the first full snapshot, counts as equal.
+ * For a database that is behind the backups, returns whether its newest revision differs from that revision in the backups. If so, the
+ * database is not an outdated copy. It was changed while backups were not running: it was either restored to an earlier point and written
+ * to, or forced into a new cluster. If the revision is compacted or predates the first full snapshot, it cannot be compared, and the result
+ * is false.
  */
 async function hasDiverged(
   { dataDir, facts }: { dataDir: string; facts: DataDirFacts },

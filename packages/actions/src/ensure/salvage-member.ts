@@ -13,7 +13,7 @@ import { describeChoice } from '../recover/restore-directory.ts';
 
 export interface SalvagedMember {
   salvage: Salvage;
-  /** The state of the directory, if it is to be restored instead of the backups. */
+  /** The data recovered from the damaged directory. It is set only if this data is to be restored instead of the backups. */
   state: DirectoryState | undefined;
   notes: LocalizedText[];
 }

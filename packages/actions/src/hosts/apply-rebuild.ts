@@ -92,8 +92,8 @@ interface Run {
 }
 
 /**
- * Cleans up after an earlier, unfinished recovery that the new recovery supersedes. If the earlier recovery had begun to swap the members'
- * data directories, the swap is completed first, because the swapped-in data may be the newest.
+ * Cleans up after an earlier, unfinished recovery that the new recovery supersedes. If the earlier recovery had begun to replace the
+ * members' data directories, that replacement is completed first, because the new directories may have the newest data.
  */
 async function cleanUpPrevious({ site: { record: earlier }, record, hosts }: RebuildPlan): Promise<void> {
   if (earlier === undefined || earlier.token === record.token) return;
@@ -171,8 +171,8 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
 }
 
 /**
- * For `recover undo`, copies each host's old data to this machine. The old data is what the earlier recovery moved aside. A host is skipped
- * if its old data belongs to another cluster.
+ * For `recover undo`, copies the data that the earlier recovery moved aside on each host to this machine. A host is skipped if that data
+ * belongs to another cluster.
  */
 async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   const { plan, record, scratch } = run;

@@ -36,10 +36,10 @@ const CHUNK_BYTES = 1024 * 1024;
 const SEND_BYTES = 256 * 1024;
 
 /**
- * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. The script
- * takes no lock. No other run uses the same directory, and a hanging transfer must not block the next run. The file is synced during the
- * transfer, because one large sync at the end would stall an etcd that is still running on that disk. `sync` needs `-d`, because the Rust
- * version of coreutils otherwise flushes all disks.
+ * This script receives a member's new database on its standard input, writes the raft files beside it, and prints the database's checksum.
+ * The script takes no lock, so that a hanging transfer cannot block the next run. This is safe, because each run has its own directory. The
+ * file is synced during the transfer, because one large sync at the end would stall an etcd that is still running on that disk. `sync`
+ * needs `-d`, because the Rust version of coreutils otherwise flushes all disks.
  */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"
@@ -68,8 +68,8 @@ export async function sendData(
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
     await using file = await open(database);
-    // Use only one buffer for each host, because the data is sent to all hosts in parallel. ssh has its own buffer, so it keeps sending
-    // while this one is refilled.
+    // The data is sent to all hosts in parallel, so use only one buffer for each host. ssh has its own buffer, and keeps sending while ours
+    // is refilled.
     const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
     for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }
@@ -102,7 +102,7 @@ export function currentFolders({ dataDir, logDir }: MemberHost): MemberFolders {
   return { member: `${dataDir}/member`, wal: logDir ?? `${dataDir}/member/wal` };
 }
 
-/** Returns the folders to which the recovery with this token has moved the old data. */
+/** Returns the folders to which a recovery has moved the member's old data. `token` identifies the recovery. */
 export function keptFolders({ dataDir, logDir }: MemberHost, token: string): MemberFolders {
   const member = `${dataDir}/member.lost-${token}`;
   return { member, wal: logDir === undefined ? `${member}/wal` : `${logDir}.lost-${token}` };

@@ -14,8 +14,8 @@ export interface KubernetesFacts {
    */
   isKubernetes: boolean;
   /**
-   * The addresses of API servers on other hosts, which a recovery cannot stop. The list is empty if the data belongs to Kubernetes but no
-   * API server was found anywhere, or if the search did not finish. It is undefined if there is nothing to warn about.
+   * The addresses of API servers on other hosts, which a recovery cannot stop. An empty list also calls for a warning: either the search
+   * did not finish, or the data belongs to Kubernetes but no API server was found. Undefined means that there is nothing to warn about.
    */
   otherApiServers: string[] | undefined;
 }

@@ -19,11 +19,11 @@ export interface AbsentMember {
 }
 
 /**
- * Connects to the host of every member before a recovery, and adds it to `site`. Members are taken from the request, the backups, the last
- * recovery's record and any running etcd, because an overlooked member would keep the old cluster alive. Returns the members that have no
- * usable host and are left out.
- * @throws EtcdOpsError HOST_UNREACHABLE if the user has not confirmed that a member may be left out; DATA_DIR_IN_USE if the etcd of such a
- * member is running; HOST_*, USAGE.
+ * Connects to the host of every member before a recovery, and adds the host to `site`. An overlooked member would keep the old cluster
+ * alive. Members are therefore collected from the request, the backups, the previous recovery's progress record and every running etcd.
+ * Returns the members that have no usable host and are left out.
+ * @throws EtcdOpsError HOST_UNREACHABLE if the user has not confirmed that a member may be left out; DATA_DIR_IN_USE if etcd is running on
+ * a member that is left out; HOST_*, USAGE.
  */
 export async function findHosts(
   site: HostSite,
@@ -66,8 +66,8 @@ export async function findHosts(
       },
     });
   }
-  // Refuse to trust the settings of a single kubeadm host. The first host of a kubeadm cluster lists only itself, even if other members
-  // have joined since.
+  // Do not trust the member list in the settings of a single kubeadm host. The host on which `kubeadm init` ran lists only itself, even if
+  // other members have joined since.
   if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
     throw new EtcdOpsError('USAGE', {

@@ -10,14 +10,14 @@ export interface V2Finding {
   host: MemberHost;
   /** The first few top-level v2 keys. Empty if the v2 API is enabled, but its keys could not be read. */
   names: string[];
-  /** Set if the v2 keys are in the old data that an undo restores, which is in the directory `member.lost-<keptAs>`. */
+  /** Set if the v2 keys are in the directory `member.lost-<keptAs>`. That directory holds the old data that `recover undo` puts back. */
   keptAs: string | undefined;
 }
 
 /**
  * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. It queries the members that serve the
- * v2 API, and reads the raft log of members that do not respond. If `keptAs` is given, it is the token of an earlier recovery, and the old
- * data that this recovery moved aside is searched instead.
+ * v2 API, and reads the raft log of members that do not respond. If `keptAs` is given, it identifies an earlier recovery. The search then
+ * covers the old data that the earlier recovery moved aside, instead of the current data.
  */
 export async function findV2Keys(
   site: HostSite,

@@ -62,8 +62,8 @@ export async function startKubernetes(host: MemberHost, wait: Wait | undefined):
     await startService(host, service);
     if (wait === undefined || programOf(service) !== API_SERVER) continue;
     const flags = flagsOfWords(service.words);
-    // Probe the API server with the client certificate that it uses for the kubelets. It accepts that certificate even if it rejects
-    // anonymous requests.
+    // Probe the API server with its own kubelet client certificate. The API server accepts that certificate even if it rejects anonymous
+    // requests.
     const paths = ['certificate', 'key'].map((part) => service.onHost(flags.get(`kubelet-client-${part}`) ?? '/'));
     const files = await readHostFiles(host.shell, flags.get('anonymous-auth') === 'false' ? paths : [], wait.signal);
     const [cert, key] = paths.map((path = '') => files.get(path));

@@ -15,8 +15,8 @@ export interface HostShell {
   /** The directory that contains the system directories, if that is not `/`. */
   readonly root?: string;
   /**
-   * The contents of the files that a recovery is going to write to a blank host, by path. An inspection treats these files as if they
-   * already existed.
+   * The contents, by path, of the files that a recovery is going to write to a reinstalled host. The inspection of the host treats these
+   * files as if they already existed.
    */
   readonly plannedFiles?: ReadonlyMap<string, string>;
   spawn(words: readonly string[]): ChildProcessWithoutNullStreams;
@@ -33,9 +33,9 @@ export interface ScriptOptions {
 }
 
 /**
- * The command that reads a script as one line of its standard input, and runs it. This keeps the script out of command lines and away from
- * the login shell. It also prevents half of a script from running if the connection breaks. Lines before the script are skipped, because
- * sudo leaves the password line unread if it needs no password.
+ * This command reads a script as one line of its standard input, and runs it. This keeps the script out of command lines and away from the
+ * login shell. It also prevents half of a script from running if the connection breaks. If sudo needs no password, it leaves the password
+ * line unread. The command therefore skips all lines before the script.
  */
 const RUN_SCRIPT_LINE = [
   'sh',

@@ -26,8 +26,9 @@ cat "$root/etc/machine-id" /proc/sys/kernel/random/boot_id 2>/dev/null || :
 readlink /proc/self/ns/net || :`;
 
 /**
- * The SSH connections to a cluster's hosts during one `recover` command. It starts from the hosts in `--ssh`, and finds the hosts of the
- * other members. Each host is locked against other recoveries before it is inspected, so that the results of the inspection stay valid.
+ * The SSH connections to a cluster's hosts during one `recover` command. The class connects to the hosts in `--ssh`, and from there finds
+ * the hosts of the other members. Each host is locked against other recoveries before it is inspected, so that the results of the
+ * inspection stay valid.
  */
 export class HostSite implements AsyncDisposable {
   /** The hosts that were found. Those from `--ssh` come first. */
@@ -136,7 +137,9 @@ export class HostSite implements AsyncDisposable {
     }
   }
 
-  /** Routes later connections to each member through its own host. Members without a known host are reached through the first host. */
+  /**
+   * Routes later etcd connections to each member through that member's host. Members without a known host are reached through `hosts[0]`.
+   */
   async route(others: readonly (MemberSpec & { clientUrls?: readonly string[] })[]): Promise<void> {
     const ports = new Map<string, Port>();
     const add = (urls: readonly string[], port: (url: string) => Port): void =>
@@ -205,8 +208,8 @@ export class HostSite implements AsyncDisposable {
 }
 
 /**
- * Returns a member's client URL, with its hostname replaced by that of the peer URL. The advertised client URL cannot be used as it is,
- * because all members may advertise the same one.
+ * Returns a member's client URL, with its hostname replaced by the hostname of the peer URL. The advertised client URL cannot be used
+ * unchanged, because all members may advertise an identical URL.
  */
 function endpointOf({ peerUrls, ports }: MemberHost): string {
   const url = new URL(ports.client.url);

@@ -46,9 +46,11 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;
   /** The etcd login, and a client certificate to use instead of the certificates on the hosts. */
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
-  /** Asks for the recovery key. It is called once, if the available encryption keys cannot decrypt the files of a blank host. */
+  /**
+   * Asks the user for the recovery key. It is called once, if the available keys cannot decrypt the backed-up files for a reinstalled host.
+   */
   obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
-  /** Called each time that all hosts have saved the recovery's progress record, both for a step and at the end. */
+  /** Called each time that all hosts have saved the recovery's progress: at each step, and at the end. */
   onRecord?: ((record: HostRecord) => Promise<void>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }

@@ -22,8 +22,8 @@ interface HistoryPage {
 }
 
 /**
- * Describes a page of the versions of one key, newest first, with the changes in each. `entries` are oldest first. Only the values on the
- * page and the version before them are decoded, because decoding takes far longer than finding the versions.
+ * Describes a page of the versions of one key, newest first, with the changes in each version. `entries` are oldest first. Decoding takes
+ * far longer than finding the versions. So only the versions on the page are decoded, plus the one version that precedes them.
  */
 export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,

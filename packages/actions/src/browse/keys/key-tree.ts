@@ -53,7 +53,7 @@ export async function keyTree(
   const from = after === undefined ? whole.from : (endOfChild(after, separator) ?? whole.to);
   if (from === undefined) return { items: [] };
   const children = new Map<string, Child>();
-  /** The start of the first child that belongs to the next page. */
+  /** The key or folder prefix at which the next page begins. */
   let end = whole.to;
   /** Finds or adds the child that contains a key. Returns undefined if the page would then have more than `max` children. */
   const childWith = (key: Buffer, max: number): Child | undefined => {

@@ -23,8 +23,8 @@ export class MomentTrees {
   readonly #pages = new KeptAnswers<TreePage>(PAGES_KEPT);
 
   /**
-   * Returns one page of a tree. `moments` are the state to show and an optional later state to compare with, and `name` is their cache key.
-   * With `counts: 'if-quick'`, a page that is not cached and would be slow to count is returned without folder counts.
+   * Returns one page of a tree. `moments` holds the state to show and, optionally, a later state to compare with. `name` is the cache key
+   * of these states. With `counts: 'if-quick'`, folder counts are omitted if the page is not cached and counting would be slow.
    */
   async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
     const { counts, ...wanted } = query;

@@ -31,7 +31,10 @@ interface Kind extends Counts {
 /** The Kubernetes kinds, indexed by namespace and then by key prefix. Cluster-scoped objects are under the namespace ''. */
 export type ObjectOutline = ReadonlyMap<string, ReadonlyMap<string, Kind>>;
 
-/** Counts the objects of each kind in each namespace in the state `then`, and how many were deleted, changed and added until `now`. */
+/**
+ * Counts the objects of each kind in each namespace in the state `then`. Also counts the deletions, changes and additions between `then`
+ * and `now`.
+ */
 export async function outlineObjects(
   then: Moment,
   now: Moment | undefined,

@@ -41,8 +41,8 @@ export class OpenedMoments implements AsyncDisposable {
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
     const opened = this.#entry(source, id);
     try {
-      // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the error is kept and thrown by
-      // the next call. Otherwise that call would start opening the state again.
+      // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the next call throws the error.
+      // The error must be kept for that call, which would otherwise start opening the state again.
       await withTimeout(opened.moment, SOON_MS);
     } catch (error) {
       this.#opened.delete(opened.name);

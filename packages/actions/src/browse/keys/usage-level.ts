@@ -18,8 +18,8 @@ export interface UsageLevel {
   path: Usage['path'];
   range: KeyRange;
   /**
-   * Returns the part that a key belongs to, as the same object for all its keys. Returns undefined for a key that is not on this level.
-   * Keys must be passed in order.
+   * Returns the part (folder, kind, namespace or key) that a key is counted in. All keys of one part get the identical object. Returns
+   * undefined for a key that is not on this level. Keys must be passed in order.
    */
   partOf: (key: Buffer) => LevelPart | undefined;
   /** True if all keys of a part are consecutive, so that a part is complete when the next part begins. */
@@ -86,8 +86,9 @@ function pathOf(prefix: Buffer): Usage['path'] {
 }
 
 /**
- * Returns a level that groups Kubernetes objects. `first` and `second` are what the user has opened so far: a kind's key prefix and then a
- * namespace for `by: 'kind'`, or the reverse for `by: 'namespace'`. Once both are chosen, the level lists single objects.
+ * Returns a level of the usage map that groups Kubernetes objects. `first` and `second` are the entries that the user has opened so far.
+ * For `by: 'kind'`, they are a kind's key prefix and a namespace. For `by: 'namespace'`, the order is reversed. Once both are chosen, the
+ * level lists single objects.
  */
 function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly string[]): UsageLevel {
   const path = [first, second]

@@ -5,8 +5,8 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 const { registryPrefix, ...selectionShape } = undoSelectionShape;
 
 /**
- * Selects keys with the fields of `etcdops.undelete`. It also accepts `key`, `kinds` and a single `namespace`, which the items of the key
- * tree use.
+ * Selects keys with the fields of an `etcdops.undelete` request. The schema also accepts `key`, `kinds` and a single `namespace`, because
+ * the items of the console's key tree use those fields.
  */
 const requestSelectionSchema = z
   .strictObject({

@@ -10,7 +10,7 @@ import type {
   StoredMoment,
 } from '@etcd-ops/core';
 
-/** Identifies a past state. The timeline is needed because revision numbers can repeat after a restore. */
+/** Identifies a past state. Revision numbers can repeat after a restore, so the number of the history (timeline) is needed too. */
 export interface StateId {
   revision: number;
   timeline: number;
@@ -37,7 +37,7 @@ export interface SnapshotSource {
   restoreMs?: number | undefined;
 }
 
-/** Writes states of a repository as snapshot files; the restore action implements it. */
+/** Writes past states of a cluster from its backups to snapshot files. The restore action implements this interface. */
 export interface SnapshotWriter {
   plan(state: StateId, safeBump: boolean, source: SnapshotSource): Promise<SnapshotPlan>;
   write(path: string, state: StateId, options: SnapshotOptions & SnapshotSource): Promise<{ bytes: number }>;
@@ -53,13 +53,13 @@ export interface ClusterSource {
   };
   /** The command-line flags and arguments that select this source, such as `--bucket`, `/backups`. */
   readonly flags: readonly string[];
-  /** Returns the store and the inventory, if the source is a repository in the format of etcd-ops. */
+  /** Returns the store and the list of its backup files, if the source is a repository in the format of etcd-ops. */
   repository?(): Promise<Pick<SnapshotSource, 'store' | 'inventory' | 'identities'> | undefined>;
   timeline(): Promise<Timeline>;
   activity(query: ActivityQuery): Promise<Activity>;
   findMoment(query: FindMomentQuery): Promise<Moment>;
   open(state: StateId, options: OpenOptions): Promise<StoredMoment>;
-  /** Yields every revision of a key, oldest first. Default timeline: the newest. */
+  /** Yields every revision of a key, oldest first. If `timeline` is undefined, the cluster's newest history is read. */
   history(key: Uint8Array, timeline: number | undefined): AsyncIterable<HistoryEntry>;
   /** Yields the keys that were written or deleted at one revision. */
   changesAt(state: StateId): AsyncIterable<HistoryEntry>;

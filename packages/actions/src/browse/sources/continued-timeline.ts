@@ -22,7 +22,9 @@ export async function continuedTimeline(source: Source, running: RunningKeys): P
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
-/** Caches the last change in each source's newest backup. If there are no deltas, finding that change reads a whole full snapshot. */
+/**
+ * Caches the most recent change in each source's backups. The lookup is slow if there are no deltas, because a whole full snapshot is read.
+ */
 const lastChanges = new WeakMap<Source, { id: string; change: Promise<HistoryEntry | undefined> }>();
 
 async function findLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
@@ -38,7 +40,7 @@ async function findLastChange(source: Source, newest: StateId): Promise<HistoryE
 
 async function readLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
   for await (const change of source.changesAt(newest)) {
-    // Skip changes without a key. A restore writes such a row to bump the revision.
+    // Skip changes with an empty key. A restore writes them to the database only to bump the revision.
     if (change.key.length > 0) return change;
   }
   return undefined;

@@ -13,8 +13,8 @@ type DeltaEntry = Timeline['deltas'][number];
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
- * These caches are global to the process. A restorer service reopens its repositories each minute, so a cache for each repository would be
- * lost.
+ * These caches are shared by the whole process. The restorer service reopens its repositories every minute, so a cache that belonged to one
+ * repository would be lost each time.
  */
 const DELTA_COUNTS = new DeltaCounts();
 const READS = new ReadCache();
@@ -27,7 +27,7 @@ interface Counts {
   deletes: number[];
 }
 
-/** The part of a delta with the revisions above `after`. All of these revisions were captured at or after `beginsMs`. */
+/** The part of a delta whose revisions are greater than `after`. All of these revisions were captured at or after `beginsMs`. */
 interface Span {
   delta: DeltaEntry;
   after: number;
@@ -35,8 +35,8 @@ interface Span {
 }
 
 /**
- * Builds the console's activity chart from the deltas (incremental backups): puts and deletes in each of `steps` equal time buckets, and
- * `bursts`, the largest deletions.
+ * Builds the console's activity chart from the deltas (incremental backups). The chart shows the puts and deletes in each of `steps` equal
+ * time buckets. It also labels the largest deletions (`bursts`).
  */
 export async function countActivity(
   inventory: Inventory,
@@ -55,7 +55,7 @@ export async function countActivity(
   const cached = { ...source, store: withReadCache(source.store, READS) };
   if (isEstimated) for (const span of all) estimate(span, counts);
   else for await (const tallies of DELTA_COUNTS.of(all, counts, cached)) count(tallies, counts);
-  // Deletions are read from their summaries, or from the deltas if there is no summary.
+  // Deletions are read from the stored deletion summaries. Where no summary exists, the deltas themselves are read.
   const affordable = timelines.filter(
     ({ timeline, spans }) => !isEstimated || unsummarizedBytes(inventory, timeline, spans) <= READ_BYTES_MAX,
   );
@@ -89,7 +89,7 @@ function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): S
   return spans;
 }
 
-/** Returns the fraction of a span that lies between two times, assuming that its revisions were written at an even rate. */
+/** Returns the fraction of a delta's revisions that lie between two times, assuming that the revisions were written at an even rate. */
 function shareIn({ beginsMs, delta: { lastObservedMs: endsMs } }: Span, fromMs: number, toMs: number): number {
   if (endsMs === beginsMs) return fromMs <= endsMs && endsMs < toMs ? 1 : 0;
   return Math.max(0, Math.min(endsMs, toMs) - Math.max(beginsMs, fromMs)) / (endsMs - beginsMs);

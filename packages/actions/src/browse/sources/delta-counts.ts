@@ -2,8 +2,8 @@ import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type O
 import { RecentlyUsed } from './recently-used.ts';
 
 /**
- * Maximum number of cached tallies, which take about 20 MB. A busy cluster produces at most 50 tallies per second, so the cache covers an
- * hour.
+ * The maximum number of cached change counts (tallies). This many take about 20 MB. A busy cluster produces at most 50 tallies per second,
+ * so the cache covers an hour.
  */
 const TALLIES_MAX = 250_000;
 
@@ -24,7 +24,7 @@ interface TimeSpan {
   toMs: number;
 }
 
-/** Tallies, with the time span for which they are complete. A bound is infinite if the delta has no changes beyond it. */
+/** The change counts of a delta, and the time span that they cover. The start or end is infinite if the delta has no changes beyond it. */
 type Counted = TimeSpan & { tallies: Tally[] };
 
 /**
@@ -35,8 +35,8 @@ export class DeltaCounts {
   readonly #known = new RecentlyUsed<Counted>(TALLIES_MAX);
 
   /**
-   * Yields the change counts of each delta, in any order. Only revisions above the delta's `after` are counted. The counts cover at least
-   * the given time span.
+   * Yields the change counts of each delta, in no particular order. Only revisions greater than the delta's `after` field are counted. The
+   * counts cover at least the given time span.
    */
   async *of(
     parts: readonly { delta: DeltaEntry; after: number }[],

@@ -24,9 +24,9 @@ export interface Retention {
 }
 
 /**
- * Builds the data of the console's timeline from a repository's listing: the restorable revision ranges, the gaps between them, and the
- * full snapshots. It also marks the points where the cluster's history diverged (`forks`), and the pins, which keep retention from deleting
- * a revision. `proofs` are the recorded results of test restores.
+ * Builds the data for the console's time axis from a repository's listing: the restorable revision ranges, the gaps between them, and the
+ * full snapshots. `forks` marks where the cluster's history diverged. `pins` marks the revisions that are protected from deletion. `proofs`
+ * are the recorded results of test restores.
  */
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);

@@ -14,8 +14,8 @@ type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];
 
 /**
- * The minimum number of keys for a deletion to get a label in the chart, because many programs delete single keys all the time. Smaller
- * deletions are labelled only if the chart has hardly any other deletions.
+ * A deletion gets a label in the chart if it removed at least this many keys. The limit exists because many programs delete single keys all
+ * the time. Smaller deletions are labelled only if the chart has hardly any other deletions.
  */
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
@@ -46,7 +46,7 @@ export async function largeDeletions(
   for (const timeline of timelines) {
     const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
     const { deletions } = await deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
-      // A range with too many deletions is charted without labels. They appear when the user picks a shorter range.
+      // If the time range has too many deletions, the chart has no labels. The labels appear when the user picks a shorter range.
       if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return { deletions: [] };
       throw error;
     });
@@ -75,7 +75,7 @@ export async function largeDeletions(
   );
 }
 
-/** Returns the timeline as it was shortly after a given time, so that a query about last week does not read all later deltas. */
+/** Cuts off the backup history shortly after a given time, so that a query about last week does not read all later deltas. */
 function upTo(timeline: Timeline, timeMs: number): Timeline {
   const last = timeline.deltas.reduce(
     (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),

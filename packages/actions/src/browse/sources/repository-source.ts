@@ -37,15 +37,15 @@ import type { WantedMoment } from '../../restore/restore-request.ts';
 export interface RepositorySourceOptions {
   name: string;
   store: ObjectStore;
-  /** Replaces the listing of the store, for example for a converted copy of another tool's backups. */
+  /** If set, this function is called instead of listing the store. It is used, for example, for backups converted from another tool. */
   readInventory?: () => Promise<Inventory>;
-  /** Asks the daemon or fleet, if one is known, to upload its backlog. */
+  /** Asks the daemon or fleet to upload the changes that it has captured but not yet uploaded. It is absent if neither is known. */
   flush?: (options: FlushOptions) => Promise<UnstoredChanges | undefined>;
   identities: Identities | undefined;
   /** True for a converted copy of another tool's backups. The copy is temporary, so the states restored from it are not cached. */
   isTranslated: boolean;
   flags: readonly string[];
-  /** The flags that an `unpin` command needs to find the repository. If they are absent, the console does not suggest that command. */
+  /** The flags that `etcd-ops unpin` needs to find the repository. Without them, the console does not suggest that command. */
   storeFlags?: readonly string[];
   /** The retention policy. The console's timeline uses it to mark the full snapshots that will be deleted next. */
   retention?: Retention;
@@ -64,13 +64,15 @@ const ASKED: ListingAges = { others: 2_000 };
  */
 const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /**
- * Maximum number of pins whose exact time is looked up. Each lookup costs one read from the store. For older pins, the end time of the
- * delta with the pinned revision is shown.
+ * The maximum number of pins (revisions protected from deletion) whose exact time is looked up. Each lookup costs one read from the store.
+ * The newest pins are looked up. Each remaining pin is shown with the end time of the delta that contains its revision.
  */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/** Serves the console from one cluster's backup repository: its timeline, key histories, and the keyspace at any point in time. */
+/**
+ * Answers the console's queries from one cluster's backups: the restorable ranges, key histories, and the keyspace at any point in time.
+ */
 export class RepositorySource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];

@@ -15,7 +15,7 @@ import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
 export interface WantedSnapshot {
   source: ClusterSource;
-  /** The point in time, as revision and timeline, such as `48210377@2`. */
+  /** The point in time, written as revision@timeline, such as `48210377@2`. The timeline is the number of the cluster's history. */
   moment: string;
   /** If true, the snapshot's revision is bumped above any that clients may have seen. */
   safeBump: boolean;
@@ -102,8 +102,8 @@ export class SnapshotFiles implements AsyncDisposable {
     const before = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
       await before;
-      // The temporary directory is inside the state cache. If this process is killed, the cache deletes the leftovers the next time that it
-      // opens any state.
+      // The temporary directory is inside the cache of restored states. If this process is killed, the leftover files are deleted the next
+      // time that the cache opens a state.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
       const path = join(this.#scratch.path, `${++this.#count}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {

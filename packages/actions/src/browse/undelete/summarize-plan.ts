@@ -8,8 +8,8 @@ const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
 
 /**
- * Condenses an undelete plan into the counts and example keys that the console shows. In the plan, `returns` are the keys to write,
- * `leftOut` those that are skipped for a reason, and `present` counts those that etcd already has unchanged.
+ * Condenses an undelete plan into the counts and example keys that the console shows. In the plan, `returns` lists the keys to write, and
+ * `leftOut` lists the keys that are skipped. `present` counts the keys that are still in etcd, unchanged.
  */
 export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
@@ -20,7 +20,7 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
     const created = steps.filter(({ action }) => action === 'create').length;
     return { returns: created, overwritten: steps.length - created };
   };
-  // Objects are grouped by the kind's name in kubectl, which can also be used to select them.
+  // Objects are grouped by the name that kubectl uses for their kind. A user can also select the objects by that name.
   const groups = Map.groupBy(returns, ({ key, kind }) =>
     kind === undefined ? folderOf(key) : nameOf(key).split('/')[0]!,
   );

@@ -50,8 +50,8 @@ export class BlankHosts {
   }
 
   /**
-   * Inspects a blank host as if its backed-up files were already restored, and changes nothing. A host that has no files in the backups is
-   * still reported as blank.
+   * Inspects a host without etcd (a blank host) as if its backed-up files were already restored. Nothing is changed. A host that has no
+   * files in the backups is still reported as blank.
    * @throws EtcdOpsError IDENTITY_MISSING, HOST_FAILED, the errors of the store.
    */
   async examine(
@@ -107,8 +107,8 @@ export class BlankHosts {
   }
 
   /**
-   * Returns the point in time to restore, or Infinity for the latest state. It selects the version of the host's files, because an earlier
-   * state needs the encryption keys that were in use at that time.
+   * Returns the point in time to restore, or Infinity for the latest state. This time decides which version of the host's files is
+   * restored, because older etcd data needs the encryption keys that were in use then.
    */
   async #findCutoff(backups: Repository): Promise<number> {
     const { wanted } = this.#request;

@@ -54,8 +54,8 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
 }
 
 /**
- * Returns whether these rules can decrypt values of a given form. A form identifies the encryption provider and key of a value, and `plain`
- * means an unencrypted Secret. Any KMS plugin is accepted, because only the plugin knows which keys it has.
+ * Returns whether these rules can decrypt values of a given form. A form is the encryption provider and key name of a value. The form
+ * `plain` means an unencrypted Secret. Values of every KMS plugin count as readable, because only the plugin knows which keys it has.
  */
 function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   if (form === 'plain') {

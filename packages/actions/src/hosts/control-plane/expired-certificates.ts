@@ -9,8 +9,8 @@ const KUBELET_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 const OTHERS = ['admin.conf', 'super-admin.conf', 'pki/apiserver-kubelet-client.crt', 'pki/front-proxy-client.crt'];
 
 /**
- * Checks whether the certificates in the backed-up files of a blank host have expired. Unused certificates, such as the kubelet's previous
- * ones, are ignored.
+ * Checks whether the backed-up certificates that will be written to a reinstalled host have expired. Unused certificates, such as the
+ * kubelet's previous ones, are ignored.
  * @throws EtcdOpsError HOST_FAILED if the control plane or the kubelet could not work with these certificates.
  */
 export function checkCertificates(

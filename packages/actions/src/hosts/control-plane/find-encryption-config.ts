@@ -72,7 +72,10 @@ function flagIn(words: readonly string[]): string | undefined {
   return flagsOfWords(words.slice(1)).get(FLAG) || undefined;
 }
 
-/** Returns the path only if all API servers use the same one, because API servers with different files may serve different clusters. */
+/**
+ * Returns the path of the EncryptionConfiguration if all API servers agree on it. API servers with different files may serve different
+ * clusters.
+ */
 function agreedPath(paths: readonly (string | undefined)[]): string | undefined {
   return new Set(paths).size === 1 ? paths[0] : undefined;
 }

@@ -123,8 +123,8 @@ function isFile(path: string): boolean {
 }
 
 /**
- * Returns whether a path is a program. Systemd units refer to programs as well as to configuration files, and programs are not backed up.
- * Any file as large as the k3s binary counts as a program.
+ * Returns whether a path is a program. Systemd units refer to programs as well as to configuration files, and programs are not backed up. A
+ * very large file, such as the k3s binary, always counts as a program.
  */
 function isProgram(path: string): boolean {
   return statSync(path).size > TEXT_BYTES_MAX || /^(?:#!|.ELF)/.test(readText(path));

@@ -42,8 +42,8 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
     ...services.flatMap(({ text }) => pathsInText(text)),
     ...pathsInFlags(services).flatMap(({ path, service }) => [
       path,
-      // Add the private key next to each certificate. No flag refers to the private key of etcd's CA, but certificates cannot be renewed
-      // without that key.
+      // Also add the private key that is stored next to each certificate. The private key of etcd's CA appears in no flag, but it is needed
+      // to renew certificates.
       path.replace(/\.crt$/, '.key').replace(/\.pem$/, '-key.pem'),
       ...pathsInText(readText(path)).flatMap((inner) => service.onHost(inner) ?? []),
     ]),

@@ -26,12 +26,13 @@ export type FileState = 'new' | 'same' | 'replaced';
 
 export interface Placement {
   /**
-   * The files, in the order in which they are written. The manifest of etcd is last, because a host that has it no longer counts as blank.
+   * The files, in the order in which they are written. etcd's manifest is written last, because a host with that manifest counts as already
+   * set up.
    */
   files: PlacedFile[];
   /** The backed-up files that are not written. */
   skipped: string[];
-  /** The files that the control plane needs, but that are not written. */
+  /** The skipped files that the control plane needs. */
   lacking: string[];
   /** The certificates and kubeconfigs that the control plane components use to connect to each other. */
   credentials: string[];
@@ -43,8 +44,8 @@ export interface Placement {
 
 export const MANIFESTS = '/etc/kubernetes/manifests';
 /**
- * The well-known directories. The first group of each pattern is the directory itself, which the administrator may have linked to another
- * disk.
+ * Patterns for the well-known directories, such as /etc/kubernetes. Capture group 1 of each pattern is the directory itself, which the
+ * administrator may have linked to another disk.
  */
 const PLACES = [
   /^(\/etc\/(?:kubernetes|cni\/net\.d|haproxy|keepalived))\/./,
@@ -105,8 +106,8 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
     .map(([path, file]) => ({
       path,
       type: file.type,
-      // Write the link with its absolute target, which is the path that was checked. A relative target could point elsewhere if it has `..`
-      // after another symbolic link.
+      // Write the link with its absolute target, because that is the path that was checked. A relative target could point elsewhere if it
+      // contains a symbolic link followed by `..`.
       content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
       mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,

@@ -7,8 +7,9 @@ import type { MemberHost } from '../member-host.ts';
 import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
 
 /**
- * `compare_file` sets `state` to new, same or replaced. `place` is the file's well-known folder, such as /etc/kubernetes, or empty. The
- * function fails if a parent folder below `place` is a symlink, or if a file without a `place` would be replaced.
+ * The shell function `compare_file` compares a backed-up file with the host's file, and sets `state` to new, same or replaced. The variable
+ * `place` holds the file's well-known folder, such as /etc/kubernetes, and is empty for other files. The function fails if a folder between
+ * `place` and the file is a symlink, or if it would replace a file outside the well-known folders.
  */
 const COMPARE_FUNCTION = String.raw`compare_file() {
   file=$root$1 parent=$(dirname "$1") state=replaced
