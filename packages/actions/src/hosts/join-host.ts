@@ -23,8 +23,8 @@ const START = {
 };
 
 /**
- * Starts a member that has just been added to the cluster. etcd reads the initial cluster settings only when it has no data, so the host's
- * configuration is overridden for this one start, and applies again afterwards. The API server of the host stays stopped.
+ * Starts a member that has just been added to the cluster. etcd reads the initial cluster settings only when it has no data. They are
+ * therefore overridden for this one start, and the host's own configuration applies again afterwards. The host's API server stays stopped.
  */
 export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: Wait): Promise<void> {
   const { etcd } = host;
@@ -46,7 +46,7 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   await host.change(START[kind as keyof typeof START], { id, text });
   const hasJoined = (seen: RunningCluster): boolean => seen.members.some((one) => one.id === own.id && one.name !== '');
   await awaitEtcd(host, wait, hasJoined);
-  // Stop the pod explicitly. The kubelet would restart it anyway when its manifest changes, and that restart must be complete before the
+  // Stop the pod explicitly. The kubelet would also restart the pod when its manifest changes, but that restart must be complete before the
   // member is promoted to a voter.
   if (kind === 'pod') await stopEtcd(host);
   if (config !== undefined) await host.change(`rm ${file}`);
@@ -109,8 +109,8 @@ ExecStart=${command}
 }
 
 /**
- * Returns the instructions for `kubeadm join` on a blank host. The user creates the token and the certificate key, because they are
- * secrets.
+ * Returns the instructions for running `kubeadm join` on a newly installed host. The token and the certificate key are secrets, so the user
+ * creates them.
  */
 export function kubeadmSteps({ name, peerUrls }: MemberSpec, healthyHost: MemberHost): LocalizedText {
   const commands = shellSequence([

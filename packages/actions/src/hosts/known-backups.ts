@@ -17,13 +17,13 @@ import type { MemberHost } from './member-host.ts';
 /** The information about the cluster that is recorded in the backups. */
 export interface KnownBackups {
   /**
-   * The backups, or the error from opening them. The error is thrown only when the backups are needed, so a recovery can be finished or
-   * undone while the store is unreachable.
+   * The backups, or the error from opening them. The error is thrown only when the backups are needed. A recovery can therefore be finished
+   * or reverted while the store is unreachable.
    */
   backups: RestoreBackups | EtcdOpsError;
   inventory: Inventory | undefined;
   recorded: RecordedCluster | undefined;
-  /** Lists the cluster ids of all timelines, with the newest last. */
+  /** The cluster ids of all histories (timelines) in the backups, oldest first. */
   clusterIds: bigint[];
   writers: WriterEntry[];
 }
@@ -47,10 +47,12 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
 }
 
 /**
- * Returns whether a data directory may belong to a later timeline than the one being restored. If so, its revisions cannot be compared with
- * those in the backups. A new timeline begins when the cluster's history diverges, for example when etcd restarts with an empty data
- * directory. `identity` has the ids from the directory's WAL. The cluster id alone cannot identify the timeline. If kubeadm's first member
- * restarts empty, it keeps the cluster id and begins a new timeline, while the other members still have the earlier timeline's data.
+ * Returns whether a data directory may belong to a later timeline than the one being restored. A new timeline begins when the cluster's
+ * history diverges, for example when etcd restarts with an empty data directory. Revisions of different timelines cannot be compared.
+ * `identity` has the ids from the directory's WAL.
+ *
+ * The cluster id alone cannot identify the timeline. If the member that `kubeadm init` created restarts empty, it keeps the cluster id but
+ * begins a new timeline. The other members still have the earlier timeline's data.
  */
 export function mayBeLater(
   identity: HostDisk['identity'],

@@ -50,7 +50,7 @@ export interface RunningCluster {
 }
 
 export interface Examination {
-  /** The holder of the host's lock; undefined for a plan that is only shown. */
+  /** The id under which this command holds the host's lock. It is undefined if the recovery is only previewed. */
   holder: string | undefined;
   /** A client certificate that the user has provided. It is used instead of the host's certificate. */
   tls: EtcdTlsAccess | undefined;
@@ -164,8 +164,8 @@ export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise
 }
 
 /**
- * This script preserves the record of the host's last recovery, if that recovery was for a different etcd on the same host. It moves the
- * record to a separate file, so that the other recovery can still be finished or undone.
+ * If the host's most recent recovery was for a different etcd, this script moves that recovery's progress record to a separate file. That
+ * recovery can then still be finished or reverted.
  */
 const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECORD_FILE}"; then
   put "$root${RECORD_FOLDER}/$other.json" <"$root${RECORD_FILE}"
@@ -190,7 +190,7 @@ export function failedOn({ label }: HostShell, { en, zh }: LocalizedText): EtcdO
   return new EtcdOpsError('HOST_FAILED', { message: { en: `${label}: ${en}`, zh: `${label}：${zh}` } });
 }
 
-/** Combines the errors of several hosts into one error, with the code and the remedy of the first. */
+/** Combines the errors of several hosts into one error, which has the code and the advice of the first error. */
 export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError {
   const texts = [...new Set(failures)].map((failure) => failureTexts(failure));
   if (texts.length === 1) return failures[0]!;

@@ -28,12 +28,14 @@ export interface ObservedState {
   liveRevision: number | undefined;
 }
 
-/** The steps that a recovery has to run, and the progress `record` to save on the hosts. `isContinued` means that it resumes. */
+/** The steps that a recovery has to run, and the progress `record` to save on the hosts. `isContinued` is true for a resumed recovery. */
 export interface StepPlan {
   record: HostRecord;
   steps: StepName[];
   isContinued: boolean;
-  /** The planned restore from the backups. Absent if no new data is built, or if data directories are the only source for it. */
+  /**
+   * The planned restore from the backups. It is absent if no new database is built, or if the database is built only from data directories.
+   */
   restore?: PlannedRestore | undefined;
   notes?: LocalizedText[];
 }
@@ -51,8 +53,8 @@ export async function fetchStatuses(site: HostSite, signal: AbortSignal): Promis
 
 /**
  * Checks that a majority of all known members share one member list and have a leader. Having a leader is not enough, because a member that
- * restarted empty is the leader of its own cluster. A member that returned no status is probed, because it may only be slow or require a
- * login.
+ * restarted empty is the leader of its own cluster. If a member returned no status, it is probed separately, because it may just be slow or
+ * require a login.
  */
 export async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;

@@ -20,8 +20,8 @@ export function isPlaceholderLearner(
 }
 
 /**
- * Adds a placeholder learner for the first missing member. The other missing members get none, because etcd accepts only one learner at a
- * time. Also reports the command that recovers each missing member.
+ * Adds a learner that never starts, as a placeholder for one member that was left out of the recovery. Further missing members get no
+ * placeholder, because etcd accepts only one learner at a time. Also reports the command that recovers each missing member.
  */
 export async function addPlaceholderLearner(
   site: HostSite,

@@ -44,9 +44,12 @@ export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, A
 }
 
 /**
- * Inspects all hosts over SSH, and plans to replace the data of all members. The action `cluster` restores a backup, `quorum` uses the
- * newest state from the members' data directories and the backups, and `undo` returns to the data from before the last recovery. An
- * interrupted recovery is resumed from the `record` that it left on the hosts. Changes nothing.
+ * Inspects all hosts over SSH, and plans to replace the data of all members. Changes nothing. There are three actions:
+ * - `cluster` restores a backup.
+ * - `quorum` uses the newest state from the members' data directories and the backups.
+ * - `undo` returns to the data from before the most recent recovery.
+ *
+ * An interrupted recovery is resumed from the progress `record` that it left on the hosts.
  * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_*, NOTHING_TO_DO, IDENTITY_MISSING, DISK_FAILED, the errors of planning a
  * restore.
  */
@@ -178,8 +181,8 @@ async function planRecovery(
   await refuseRunningOriginals(standIns);
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
   if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
-    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, such a repair may still be
-    // possible.
+    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, a repair without an outage
+    // cannot be ruled out.
     const { cluster } = await readLastState(site.accessTo(hosts), context.signal);
     if (isEtcdOpsError(cluster)) throw cluster;
   }
@@ -197,8 +200,8 @@ async function planRecovery(
   const absent = new Map(
     [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
-  // Check for an earlier recovery whose cluster was never used by clients. In that case, a later undo must return to the data from before
-  // the earlier recovery.
+  // Check whether clients never used the cluster that an earlier recovery created. If so, a later `recover undo` must return to the data
+  // from before that earlier recovery.
   const open = earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
   const lost = [...absent.values(), ...standIns.replaced];
   const hasDaemon = await findDaemon(
@@ -268,8 +271,8 @@ async function planBackups(
 }
 
 /**
- * Returns the id of the cluster that is being replaced. Only data directories of that cluster may be used. It is normally the id in the
- * backups, unless an earlier recovery has created a cluster that is not backed up yet.
+ * Returns the id of the cluster that is being replaced. Only data directories with this id may be used. The id normally comes from the
+ * backups. The exception is a cluster that an earlier recovery created, and that is not backed up yet.
  */
 function idOfDisks(
   { site: { hosts, record }, known }: ObservedState,

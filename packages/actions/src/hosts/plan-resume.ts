@@ -16,10 +16,13 @@ import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 
 /**
- * Decides what to do about an unfinished recovery that is recorded on the hosts. With `none`, a new recovery starts. With `interrupted`,
- * the unfinished recovery is safe to resume. With `diverged`, the cluster may have changed since the interruption, so the user must choose
- * whether to resume. The decision depends on whether the recovery has reached the swap, which is the step that replaces the members' data.
- * `record.wish` has the flags that selected the state to restore.
+ * Decides what to do about an unfinished recovery that is recorded on the hosts:
+ * - `none`: a new recovery starts.
+ * - `interrupted`: the unfinished recovery is safe to resume.
+ * - `diverged`: the cluster may have changed since the interruption, so the user must choose whether to resume.
+ *
+ * The decision depends on whether the recovery had begun to replace the members' data directories. `record.wish` has the flags that
+ * selected the state to restore.
  * @throws EtcdOpsError RECOVERY_RUNNING if the unfinished recovery must be finished first, because the hosts may have data of two clusters.
  */
 export function judgeUnfinished(observed: ObservedState, nowMs: number): UnfinishedState {
@@ -48,8 +51,8 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     });
   }
   if (isUnchanged) return { kind: 'interrupted' };
-  // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. It carries over
-  // nothing except a point in time that --time selected.
+  // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. Only the point
+  // in time that --time selected is kept from the interrupted run.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
@@ -80,7 +83,7 @@ export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
   return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
 }
 
-/** Returns whether a recovery is still keeping the cluster down: it has stopped a majority of the etcd members, or all API servers. */
+/** Returns whether a recovery is still keeping the cluster down. That is so if it has stopped most etcd members, or all API servers. */
 function isHalted({ site: { hosts } }: ObservedState): boolean {
   const apiServers = hosts.flatMap(apiServersOf);
   return (
@@ -90,8 +93,8 @@ function isHalted({ site: { hosts } }: ObservedState): boolean {
 }
 
 /**
- * Returns whether the cluster may have accepted writes since the record was saved. If the cluster's revision is unknown, writes can be
- * ruled out only if etcd failed to start.
+ * Returns whether the cluster may have accepted writes since the recovery last saved its progress. If the cluster's revision is unknown,
+ * writes are assumed unless etcd failed to start.
  */
 function mayHaveWritten({ liveRevision, site: { hosts } }: ObservedState, record: HostRecord): boolean {
   if (liveRevision !== undefined) {

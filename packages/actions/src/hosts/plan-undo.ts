@@ -15,9 +15,9 @@ import type { ObservedState, StepPlan } from './observed-state.ts';
 import { planResume, wasInUse } from './plan-resume.ts';
 
 /**
- * Plans `etcd-ops recover undo`, which returns to the data that the last recovery kept on each host as `member.lost-<keptAs>`. Normally
- * that directory is moved back. If Kubernetes has used the recovered cluster, the data is restored with a bumped revision instead, and
- * `record.undoes` is set.
+ * Plans `etcd-ops recover undo`, which reverts the most recent recovery. That recovery kept each host's old data in `member.lost-<keptAs>`.
+ * Normally this directory is moved back. If Kubernetes has used the recovered cluster, the old data is restored with a bumped revision
+ * instead, and `record.undoes` is set.
  * @throws EtcdOpsError NOTHING_TO_DO; USAGE if the old data is gone, or the members have changed.
  */
 export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernetes: boolean }): StepPlan {
@@ -38,8 +38,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }
-  // List the original members of the recovered cluster, to detect members that joined afterwards. A host that an unfinished undo has left
-  // out still counts as an original member.
+  // List the original members of the recovered cluster, to detect members that joined afterwards. If an unfinished `recover undo` has left
+  // a host out, that host still counts as an original member.
   const own = [...record.members, ...(undoes ? record.absent : [])];
   const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
   const joined = hosts.find(
@@ -52,8 +52,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
     if (undoes !== undefined) return planRaisingUndo(record, undoes, hosts);
     const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
     if (!isKubernetes || !wasInUse(observed, record)) return putBack;
-    // Do not bump the revision if members were left out of the recovery. They can rejoin the old cluster only if it keeps its id, and
-    // bumping needs a restore, which changes the id.
+    // Do not bump the revision if members were left out of the recovery. A bump needs a restore, which changes the cluster id. The members
+    // that were left out could then not rejoin.
     return record.absent.length === 0
       ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId }, hosts)
       : { ...putBack, notes: [describeFallingRevision(record)] };
@@ -73,9 +73,9 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
 }
 
 /**
- * Plans an undo that bumps the revision. Kubernetes caches ignore changes below the highest revision that they have seen. So the old data
- * is not moved back unchanged, but restored into a new cluster with a bumped revision. As in a recovery, members whose hosts are off are
- * left out of that cluster.
+ * Plans a `recover undo` that bumps the revision. Kubernetes caches ignore changes below the highest revision that they have seen. So the
+ * old data is not moved back unchanged, but restored into a new cluster with a bumped revision. As in a recovery, members whose hosts are
+ * off are left out of the new cluster.
  */
 function planRaisingUndo(
   earlier: HostRecord,

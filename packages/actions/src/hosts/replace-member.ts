@@ -39,7 +39,7 @@ export interface ReplaceRequest extends HostsRequest {
   hash: HashMode;
 }
 
-/** A member to replace. `host` is undefined for a blank host, which the user sets up with `kubeadm join`. */
+/** A member to replace. `host` is undefined for a newly installed host, which the user sets up with `kubeadm join`. */
 type Target = MemberSpec & { host: MemberHost | undefined };
 
 interface Replacement {
@@ -53,8 +53,8 @@ interface Replacement {
 /** The plan of a member replacement over SSH. Disposing of the plan releases the locks on the hosts. */
 export interface ReplacePlan extends Replacement, AsyncDisposable {
   /**
-   * The changes to the member list. Absent if they cannot be planned yet, because an interrupted join or the placeholder learner of another
-   * member must be handled first.
+   * The changes to the member list. They are absent if something else must be handled first: an interrupted join, or a learner that is only
+   * a placeholder for another missing member.
    */
   changes: MemberRecoveryPlan | undefined;
   result: MemberRecoveryResult;
@@ -136,8 +136,8 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // Add the placeholder learner without waiting for the API server to start. The alert about the other missing members depends on that
-  // placeholder.
+  // If other members are still missing, add a learner as their placeholder, which triggers the alert about them. Do not wait for the API
+  // server to start first.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,
@@ -189,8 +189,8 @@ async function findTarget(
 }
 
 /**
- * Returns the hosts that run the current cluster, except those of the members to replace. A host that was left out of a recovery may still
- * run the old cluster. It is excluded, because the new member must not join that cluster.
+ * Returns the hosts that run the current cluster, except the hosts of the members to replace. A host that was left out of a recovery may
+ * still run the old cluster. Such a host is excluded too, because the new member must not join the old cluster.
  */
 function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);

@@ -11,10 +11,10 @@ const MAY_NEED_USER = {
 };
 
 /**
- * Checks in advance that a recovery can log in to a cluster with authentication. The last step compares the members' HashKV, which requires
- * the root role. If no credentials are given, it may be unknown whether the hosts' certificates have that role. A warning for the plan is
- * then returned.
- * @throws EtcdOpsError ETCD_AUTH if the login would certainly fail, unless the plan is only shown.
+ * If the cluster has authentication enabled, checks in advance that the recovery can log in. The recovery ends by comparing the members'
+ * HashKV, which requires the root role. Without credentials from the user, the hosts' certificates are used. If it is unknown whether they
+ * have the root role, a warning is returned.
+ * @throws EtcdOpsError ETCD_AUTH if the login would certainly fail, unless the recovery is only previewed.
  */
 export async function requireUser(
   observed: ObservedState,

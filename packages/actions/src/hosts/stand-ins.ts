@@ -15,8 +15,9 @@ export interface StandIns {
 }
 
 /**
- * Matches new hosts to the members that were `recorded` with the backups. A new host replaces the member of the same name, or the member
- * that `--ssh member=host` specifies. If all hosts are new and their settings mention no recorded member, they replace all members.
+ * Matches new hosts to the members that were `recorded` with the backups. A new host replaces the member that has the host's name, or the
+ * member that `--ssh member=host` specifies. If all hosts are new and their settings mention no recorded member, the new hosts together
+ * replace all members.
  */
 export function findStandIns(
   site: Pick<HostSite, 'hosts' | 'record'>,
@@ -53,8 +54,8 @@ export function configuredMembers({ running, etcd }: MemberHost): MemberSpec[] {
 }
 
 /**
- * Returns whether a replacement host has no data to lose: nothing was ever written to its etcd, or an interrupted run has already accepted
- * the host.
+ * Returns whether a replacement host has no data to lose. That is so if nothing was ever written to its etcd, or if an interrupted recovery
+ * has already accepted the host as a replacement.
  */
 export function isUnused({ disk }: MemberHost, statuses: readonly MemberStatus[]): boolean {
   const status = statuses.find(({ memberId }) => memberId === disk.identity?.memberId);

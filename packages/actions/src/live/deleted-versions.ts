@@ -3,9 +3,9 @@ import { TargetCluster } from '../undelete/target-cluster.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 /**
- * Returns the uncompacted history of a deleted key from a running etcd, newest first. `head` is the current revision. It replays a watch,
- * because a Range request does not reveal when a key was deleted.
- * @returns undefined if the history is too long for that, or the user may not watch all keys.
+ * Returns the uncompacted history of a deleted key from a running etcd, newest first. `head` is the current revision. The history is read
+ * with a watch, because a Range request does not reveal when a key was deleted.
+ * @returns undefined if the history is too long to replay, or if the user may not watch all keys.
  */
 export async function deletedVersions(etcd: LiveEtcd, key: Buffer, head: number): Promise<HistoryEntry[] | undefined> {
   const oldest = await oldestRevision(etcd, key, head);

@@ -10,8 +10,8 @@ const REGISTRIES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 const KNOWN_MS = 60_000;
 
 /**
- * Determines which keys belong to Kubernetes API servers. API servers cache, validate and encode objects, so a raw write can break them.
- * The console refuses to write such keys. A registry is an API server's `--etcd-prefix`.
+ * Determines which keys belong to Kubernetes API servers, so that the console can refuse to write them. API servers cache, validate and
+ * encode their objects, so writing directly to etcd can break those objects. The code calls an API server's `--etcd-prefix` a registry.
  */
 export class KeyOwners {
   readonly #etcd: LiveEtcd;
@@ -24,8 +24,8 @@ export class KeyOwners {
   }
 
   /**
-   * Returns the usual prefixes that an API server uses in this cluster. A prefix is in use if it has the namespace `default`, which always
-   * exists.
+   * Returns which of the common `--etcd-prefix` values are in use in this cluster. A prefix is in use if it contains the namespace
+   * `default`, which every Kubernetes cluster has.
    */
   async registries(): Promise<string[]> {
     const nowMs = monotonicMs();
@@ -44,7 +44,7 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(name));
     if (registry === undefined) return undefined;
     const location = locateIn(name, [registry]);
-    // Custom resources are not protected. They are plain JSON, and those whose CRD is gone can be changed only in etcd.
+    // The console may write custom resources. They are plain JSON, and after their CRD is deleted they can be changed only in etcd.
     if (location !== undefined && location.kind === undefined && location.group !== '') return undefined;
     if (location?.kind === undefined) return {};
     const { namespace } = location;
@@ -61,8 +61,8 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
-    // The first key is an unprotected custom resource. The other keys are known to be unprotected too only if the prefix covers just that
-    // kind of custom resource.
+    // The first key with the prefix is a custom resource, which the console may write. That conclusion extends to the other keys only if
+    // the prefix covers just this one kind of custom resource.
     const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }
@@ -74,8 +74,8 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // The user may not read this key, but may still be allowed to write below the prefix. To be safe, assume that the prefix is in
-          // use.
+          // The user may not read this key, but may still be allowed to write below the prefix. To be safe, assume that an API server uses
+          // the prefix.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

@@ -13,8 +13,8 @@ import { LiveWrites } from './live-writes.ts';
 
 export interface LiveClusterOptions extends LiveEtcdOptions {
   /**
-   * The flags with which `recover` and `members` connect to the cluster and its store. They need the store, because they take a backup
-   * before a change.
+   * The flags with which the `recover` and `members` commands connect to the cluster and its store. These commands need the store, because
+   * they take a backup before a change.
    */
   repairFlags?: readonly string[];
 }

@@ -98,8 +98,8 @@ export class LiveKeys {
   }
 
   /**
-   * Returns the uncompacted versions of a key: those since its creation, or all versions if the key is deleted. `begins` says why there are
-   * no older versions. Its value `cut` means that `VERSIONS_MAX` was reached.
+   * Returns the uncompacted versions of a key. For an existing key, these are the versions since its creation. For a deleted key, all
+   * versions are returned. `begins` says why the list has no older versions. The value `cut` means that `VERSIONS_MAX` was reached.
    */
   async history({ key }: { key: string }): Promise<LiveHistory> {
     const bytes = keyBytes(key);

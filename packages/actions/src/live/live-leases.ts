@@ -9,8 +9,8 @@ import type { LiveEtcd } from './live-etcd.ts';
 const LEASES_MAX = 500;
 const EXAMPLES_MAX = 5;
 /**
- * How long a listing is cached for each lease in it. A listing needs one call to etcd for each lease, so this limits the load on etcd to 25
- * calls a second.
+ * The list of leases is cached for this time, multiplied by the number of leases. Listing needs one call to etcd for each lease, so this
+ * limits the load on etcd to 25 calls a second.
  */
 const FRESH_MS_PER_LEASE = 40;
 

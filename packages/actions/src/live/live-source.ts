@@ -3,7 +3,7 @@ import type { Activity, ActivityQuery, Cluster, Timeline } from '../browse/schem
 import type { Moment } from '../browse/schemas/moments.ts';
 import { type ClusterSource } from '../browse/sources/cluster-source.ts';
 
-/** The source for a running cluster without backups. Its timeline is empty, so only its current state can be browsed. */
+/** The console's data source for a running cluster that has no backups. Only the cluster's current state can be browsed. */
 export class LiveSource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[] = [];

@@ -5,12 +5,15 @@ import { EvenSample } from './even-sample.ts';
 
 /** At most this many values are sampled, because etcd reports a value's size only by sending it. */
 const VALUES_READ_MAX = 6_000;
-/** At least this many values are sampled from each part, however many parts there are. */
+/** At least this many values are sampled from each part (folder, kind or namespace), however many parts there are. */
 const VALUES_OF_PART_MIN = 4;
 const SAMPLE_OF_PART_MAX = 1_000;
-/** Maximum number of keys in the samples of all parts, which are kept in memory. With many parts, each part gets a smaller sample. */
+/** The maximum total number of sampled keys in memory. With many folders, kinds or namespaces, each gets a smaller sample. */
 const SAMPLED_KEYS_MAX = 200_000;
-/** Only the folders with the most keys are kept, because there may be millions and the number of values to read is limited. */
+/**
+ * The maximum number of folders to track. There may be millions, and few values can be read, so only the folders with the most keys are
+ * kept.
+ */
 const FOLDERS_MAX = VALUES_READ_MAX;
 const READS_AT_ONCE = 50;
 
@@ -75,7 +78,8 @@ interface Rest {
 }
 
 /**
- * Returns the parts of a level. Parts with few keys come first, so that their unused share of the read limit can go to the larger parts.
+ * Counts the keys in each part (folder, kind or namespace) of a level. Parts with few keys are returned first. They need fewer value reads
+ * than their share, which leaves more reads for the larger parts.
  */
 export async function countKeys(
   moment: MeasurableKeys,
@@ -92,7 +96,7 @@ export async function countKeys(
     const name = part.isKey ? 'keys' : part;
     let group = groups.get(name);
     if (group === undefined) {
-      // Keys arrive in order, so all folders before this one are complete, and the smallest of them can be merged into the totals.
+      // Keys arrive in order, so the counts of all earlier folders are final. The smallest of those folders can be merged into one total.
       if (isInOrder && groups.size > 2 * FOLDERS_MAX) sumUpSmallest(groups, rest);
       group = { part, sample: new EvenSample(part.isKey ? VALUES_READ_MAX : sampleMax) };
       groups.set(name, group);

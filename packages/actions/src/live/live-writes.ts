@@ -14,7 +14,7 @@ import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 const EXAMPLES_MAX = 5;
-/** Maximum number of keys for which the deletion of a prefix can be undone. The undo must fit into a few requests. */
+/** The deletion of a prefix can be undone only up to this number of keys, because they must be written back in a few requests. */
 const UNDO_KEYS_MAX = 10 * CHANGES_MAX;
 const UNDO_BYTES_MAX = 4_000_000;
 /** The timeout for deleting a prefix. etcd takes several seconds to delete a million keys. */
@@ -121,8 +121,8 @@ export class LiveWrites {
   }
 
   /**
-   * Returns whether the deletion of a prefix can be undone: the values of its keys may be shown to the user, and are small enough to
-   * return.
+   * Returns whether the deletion of a prefix can be undone. That requires that the user may see the deleted values, and that the values are
+   * small enough to return.
    */
   async #canUndelete(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
     let bytes = 0;

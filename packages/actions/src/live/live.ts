@@ -24,7 +24,7 @@ export interface ChangesEvent {
   data: LiveChanges;
 }
 
-/** The console's operations on a running cluster, which this process reaches directly or through the restorers of a fleet. */
+/** The console's operations on a running cluster. This process connects to the cluster directly, or through a fleet's restorer service. */
 export interface Live {
   readonly keys: PublicOf<LiveKeys>;
   readonly writes: PublicOf<LiveWrites>;
@@ -43,7 +43,10 @@ export interface Live {
   undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }
 
-/** This process's direct access to a cluster's backups. A rollback needs it to pin the current state before it writes. */
+/**
+ * This process's direct access to a cluster's backups. Before a rollback writes, it uses this access to protect (pin) the current state
+ * from deletion.
+ */
 export interface OwnBackups {
   /** @param opened The stack that closes the resources opened for this request. */
   open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
@@ -51,7 +54,7 @@ export interface OwnBackups {
   flags(cluster: string): string[];
 }
 
-/** How an undelete or rollback is carried out: by a fleet's `restorers` over NATS, or by this process directly on the `cluster`. */
+/** Who carries out an undelete or rollback: either a fleet's restorer service over NATS (`restorers`), or this process (`cluster`). */
 export type UndoAccess = {
   /** The cluster's current revision. */
   revision: number;

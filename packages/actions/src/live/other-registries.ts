@@ -7,7 +7,7 @@ const SLASH = 0x2f;
 /** How long the answer for one prefix is cached. */
 const KNOWN_MS = 60_000;
 const KNOWN_MAX = 1_000;
-/** Maximum depth of a registry prefix. Prefixes are seldom deeper than `/registry` or `/tenants/a`. */
+/** The maximum number of path segments in an API server's `--etcd-prefix`. Prefixes are seldom deeper than `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 /** Maximum number of folders to search below a prefix. */
 const FOLDERS_MAX = 100;

@@ -90,16 +90,19 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   await onProgress({ kind: 'note', text });
 }
 
-/** Returns whether `word` may mean a learner that has just started, and whose name is not in the member list yet. */
+/**
+ * Returns whether the member name in `word` may belong to a learner that has just started. A new learner's name is not in the member list
+ * yet.
+ */
 function mayGetName({ members }: Assessment, word: string): boolean {
   const found = findMember(members, word);
   return (found === undefined ? members : [found]).some(({ name, isLearner }) => name === '' && isLearner);
 }
 
 /**
- * Decides whether to compare the members' hashes before a change. Before a learner is added, they are compared however long that takes,
- * because the learner copies the leader's data. Before a leader transfer or a backup, the user's `--hash` mode applies. With `--hash
- * never`, they are never compared.
+ * Decides whether to compare the members' hashes before a change. A new learner copies the leader's data, so before adding one, the hashes
+ * are compared no matter how long that takes. Before a leader transfer or a backup, the user's `--hash` mode applies. With `--hash never`,
+ * the hashes are never compared.
  */
 function hashFor(
   { hash, backup }: SettledChangeRequest,
@@ -111,7 +114,7 @@ function hashFor(
   return steps.some((step) => step.kind === 'move-leader' || (backup && changesVotes(step))) ? hash : 'never';
 }
 
-/** Returns whether a step affects a voting member. Such a step may cost the quorum if another member fails meanwhile. */
+/** Returns whether a step affects a voting member. If so, the cluster may lose its quorum when another member fails during the step. */
 function changesVotes(step: ChangeStep): boolean {
   return step.kind === 'promote' || ('member' in step && !step.member.isLearner);
 }

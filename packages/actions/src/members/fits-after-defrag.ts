@@ -7,7 +7,7 @@ interface Sized {
 
 /**
  * Returns whether a defragmentation would bring a member well below its quota. The member's own in-use size can be too high, because pages
- * that a compaction has freed count as used until later writes release them. All members hold the same rows, so the smallest in-use size
+ * that a compaction has freed count as used until later writes release them. All members hold the same data, so the smallest in-use size
  * among the members is the best estimate.
  */
 export function fitsAfterDefrag({ status, quotaShare }: Sized, members: readonly Sized[]): boolean {

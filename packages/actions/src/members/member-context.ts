@@ -40,7 +40,7 @@ export interface TakenFull {
   captured: number | undefined;
 }
 
-/** What the changes and repairs of a cluster need from their caller. */
+/** The settings and callbacks that the caller provides for a membership change or a repair. */
 export interface MemberContext {
   access: EtcdAccess;
   signal: AbortSignal;
@@ -54,12 +54,15 @@ const PAUSE_MS = 500;
 /** How long to wait for an election: two rounds with an election timeout of five seconds, as used by multi-region clusters. */
 const ELECTION_MS_MAX = 20_000;
 
-/** Holds the connections to a cluster during one plan or repair, and reassesses the cluster on demand. */
+/** Holds the connections to a cluster while a change is planned or applied, and reads the members' health again on demand. */
 export class ClusterSession implements Disposable {
   readonly context: MemberContext;
   readonly reader: MemberReader;
 
-  /** @param known An earlier assessment. Its members are queried too, because the members at the configured endpoints may get removed. */
+  /**
+   * @param known An earlier health assessment. The members in it are queried too, because the members at the configured endpoints may get
+   * removed.
+   */
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
     const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
@@ -84,8 +87,8 @@ export class ClusterSession implements Disposable {
   }
 
   /**
-   * Takes a full snapshot. It is taken from a member of the majority if the members' data differs, or if none of the configured endpoints
-   * belongs to the majority.
+   * Takes a full snapshot. Two cases require a member of the majority as the source: the members' data differs, or none of the configured
+   * endpoints belongs to the majority.
    */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({
@@ -101,7 +104,8 @@ export class ClusterSession implements Disposable {
 }
 
 /**
- * Repeats `read` while there is no leader but enough members answer to elect one, so that an election is not mistaken for a lost quorum.
+ * Repeats `read` while the cluster has no leader but has enough responding members to elect one. This keeps an election from being mistaken
+ * for a lost quorum.
  */
 export async function readAfterElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
   const polling = { everyMs: PAUSE_MS, timeoutMs: ELECTION_MS_MAX, signal, isResumable: true };

@@ -26,8 +26,9 @@ const TOO_MANY_LEARNERS = /too many learner/;
 export const EFFECT_MS_MAX = 30_000;
 
 /**
- * Sends one change to a member that stays in the cluster, retries until etcd accepts it, and waits until the members report it.
- * @param cluster The last assessment of this session.
+ * Sends one membership change to a member that stays in the cluster. Retries until etcd accepts the change, and waits until the members
+ * report it.
+ * @param cluster The most recent health assessment of the cluster.
  * @returns the first assessment that includes the change.
  */
 export async function performStep(

@@ -30,7 +30,7 @@ export type ChangeStep =
   | { kind: 'move-leader'; from: AssessedMember; to: AssessedMember };
 
 export interface ChangeSteps {
-  /** The steps that remain to be done, also after an interruption. The list is empty if nothing is left to do. */
+  /** The steps that remain. Steps that an interrupted run has completed are omitted, so the list may be empty. */
   steps: ChangeStep[];
   /** Effect of the change on the quorum. */
   why: LocalizedText;
@@ -147,7 +147,7 @@ export function notListening({ word, peerUrls }: AssessedMember): EtcdOpsError {
   );
 }
 
-/** Builds the error for a join that an existing learner blocks. */
+/** Builds the error for a member that cannot be added because the cluster already has a learner. */
 export function learnerLimitError(learner: AssessedMember, cluster: Assessment): EtcdOpsError {
   const { word, peerUrls } = learner;
   return refused(

@@ -107,8 +107,8 @@ async function compareLearner(
       throw uncompared(learner, cluster);
     }
     if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
-      // The learner cannot be compared, because its peer URL is unreachable from here. It has copied a leader's data, so its data is
-      // correct if all voters have the same data. It is compared after its promotion instead.
+      // The learner's hash cannot be read, because its peer URL is unreachable from here. The learner copied its data from a leader, so
+      // that data is correct if all voters agree. The learner is compared after its promotion instead.
       if (isSourceSound || cluster.equal.value === 'yes') return cluster;
       if (cluster.equal.value === 'no' || ++count >= COMPARISONS_MAX) throw uncompared(learner, cluster);
     }
@@ -156,8 +156,8 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
 
 /**
  * Defragments a newly joined member whose database file has grown close to the quota. A joining member may replay the leader's whole raft
- * log, including history that the other members have since compacted and defragmented. A single file above the quota stops all writes to
- * the cluster. This runs after the promotion, because etcd cannot defragment a learner.
+ * log, including history that the other members have since compacted and defragmented. If even one member's file exceeds the quota, the
+ * whole cluster stops accepting writes. This function runs after the promotion, because etcd cannot defragment a learner.
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;

@@ -5,15 +5,16 @@ import type { LoadedMirror } from './mirror-context.ts';
 
 const POLL_MS = 200;
 /**
- * If the checkpoint does not advance for this long, the mirror process may have stopped. A running mirror polls for requests every second.
+ * If the mirror's recorded progress (checkpoint) does not advance for this long, the mirror process may have stopped. A running mirror
+ * polls for requests every second.
  */
 const UNATTENDED_MS = 5_000;
 
 /**
- * Waits until a mirror is promoted: it has copied the source up to the requested revision and stopped, so clients can use the target. The
- * request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster. The mirror process may have been lost
- * together with the source. In that case, this process copies the remaining changes itself (`source.catchUp`). If the target already has
- * the requested revision, it is promoted as it is.
+ * Waits until a mirror is promoted, so that clients can use the target cluster. A promoted mirror has copied the source up to the requested
+ * revision, and has stopped. The request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster. If the mirror
+ * process was lost together with the source, this process copies the remaining changes itself (`source.catchUp`). If the target already has
+ * the requested revision, nothing more is copied.
  */
 export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   const { target, source, waitMs, signal, name } = context;
@@ -46,8 +47,9 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
 }
 
 /**
- * Marks the target as promoted without a mirror process, if it has reached the requested revision. In two cases, the promotion waits until
- * --wait has expired: the target still needs a comparison with the source (`mustCompare`), or it has a `part` of the next revision.
+ * If the target cluster has reached the requested revision, marks it as promoted without the help of a mirror process. In two cases, the
+ * promotion waits until --wait has expired. Either the target must still be compared with the source (`mustCompare`), or the next revision
+ * is only partly written (`part`).
  */
 async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;

@@ -3,12 +3,13 @@ import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-clien
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
 
-/** The retry interval while the backups do not have the checkpoint's revision yet. That revision is uploaded with the next delta. */
+/** The retry interval while the revision that the mirror has reached is not in the backups yet. It will be in the next delta. */
 const STORED_POLL_MS = 1_000;
 
 /**
- * Compares a mirror's target cluster with its source, and returns the keys that differ. The checkpoint names the last source revision that
- * the target has completely. Both clusters are read at fixed revisions, so the mirror can keep running. Never writes.
+ * Compares a mirror's target cluster with its source, and returns the keys that differ. The source is read at the mirror's checkpoint,
+ * which is the newest revision that has been copied completely. Both clusters are read at fixed revisions, so the mirror can keep running.
+ * Nothing is written.
  */
 export async function compareMirror(context: MirrorContext): Promise<MirrorComparison> {
   const { name, keys, source, target, targetRevision, waitMs, signal } = await loadBegunMirror(context);

@@ -11,13 +11,13 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
 /**
- * The maximum number of attempts to write a request if there are conflicts. Conflicts are rare, because the mirror only reads requests, and
- * only another operator could write at the same time.
+ * The maximum number of attempts to write an operator's request, such as pause or promote, if there are write conflicts. Conflicts are
+ * rare. The mirror only reads requests, so only another operator could write at the same time.
  */
 const ORDER_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 
-/** Newest revision of the source, and its timeline. */
+/** The newest revision of the source, and the number of the history (timeline) that it belongs to. */
 export interface SourceHead {
   timeline: number;
   revision: number;
@@ -25,7 +25,7 @@ export interface SourceHead {
 
 export interface MirrorBackups {
   inventory(): Promise<Inventory>;
-  /** Calls `resolveMoment`, after flushing the backlog and listing the repository again. */
+  /** Calls `resolveMoment`. Before that, it has the captured changes uploaded, and lists the repository again. */
   resolve(target: RestoreTarget): Promise<ResolvedMoment>;
 }
 
@@ -36,7 +36,7 @@ export interface MirrorSource {
   /** Reads the newest revision from the running cluster or its event stream. Returns undefined if there is no response. */
   liveHead(known: Checkpoint): Promise<SourceHead | undefined>;
   /**
-   * Opens the source's state at a checkpoint. The caller must close it.
+   * Opens the source's keys at the revision that the mirror has reached (its checkpoint). The caller must close the result.
    * @returns undefined if the running cluster has compacted that revision.
    * @throws EtcdOpsError REVISION_NOT_RESTORABLE if that revision is missing from the backups.
    */
@@ -63,7 +63,7 @@ export interface MirrorContext {
   onProgress?: ((note: LocalizedText) => void) | undefined;
 }
 
-/** A mirror whose checkpoint and requests have been read. */
+/** A mirror together with its recorded progress (checkpoint) and the operator's requests. */
 export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
   /** The mirror's state was read at this revision of the target. */

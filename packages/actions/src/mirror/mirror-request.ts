@@ -1,4 +1,7 @@
-/** A revision of the source. If no timeline is given, the newest timeline that has this revision is used. */
+/**
+ * A revision of the source. Revision numbers can repeat in different histories (timelines). The default is the newest timeline that has the
+ * revision.
+ */
 export interface NamedRevision {
   revision: number;
   timeline?: number | undefined;
@@ -7,12 +10,18 @@ export interface NamedRevision {
 /** The requests that an operator can send to a mirror. */
 export type MirrorOrder =
   | { kind: 'pause' }
-  /** Resumes mirroring. With `replace`, a promoted target is mirrored again, and what its clients wrote since the promotion is lost. */
+  /**
+   * Resumes mirroring. With `replace`, this also works for a target that was promoted to serve clients. Their writes since the promotion
+   * are lost.
+   */
   | { kind: 'resume'; replace?: boolean | undefined }
   /** Compares all mirrored keys, and rewrites those that differ. */
   | { kind: 'repair' }
   | { kind: 'skip'; revisions: NamedRevision[] }
   /** Skips the deletions below `prefix`, which is a key prefix in the source, in the format of `keyText`. */
   | { kind: 'skip-deletions'; prefix: string }
-  /** Stops the mirror at a revision, a time, a pin, or the newest revision, so that clients can use the target. */
+  /**
+   * Stops the mirror, so that clients can use the target. It stops at the newest revision, or at a given revision, time or named backup
+   * (pin).
+   */
   | { kind: 'promote'; at?: NamedRevision | undefined; timeMs?: number | undefined; pin?: string | undefined };

@@ -49,8 +49,9 @@ const clientChangesSchema = z.object({
 export type ClientChanges = z.infer<typeof clientChangesSchema>;
 
 /**
- * The result of `etcd-ops mirror status`. A mirror is `copying` a whole state, or `following` single changes. It is `promoted` once it has
- * ended so that clients can use the target. `foreign-write` means that another client changed a mirrored key at the target.
+ * The result of `etcd-ops mirror status`. The state `copying` means that the mirror is copying all keys, and `following` means that it
+ * applies single changes. `promoted` means that the mirror has ended, so that clients can use the target. `foreign-write` means that
+ * another client changed a mirrored key in the target.
  */
 export const mirrorStatusSchema = z.object({
   name: z.string().describe('name of the mirror'),

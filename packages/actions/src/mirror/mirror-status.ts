@@ -13,7 +13,7 @@ export async function readMirrorStatus(context: MirrorContext): Promise<MirrorSt
   const { checkpoint, orders } = mirror.target;
   const { skips = [], promoteAt, promotedMs } = orders;
   const head = await sourceHead(mirror);
-  // If the source's history has diverged, revisions of the two timelines cannot be subtracted.
+  // If the source's history has diverged from what the mirror copied, their revision numbers cannot be compared.
   const behindRevisions =
     checkpoint === undefined || head?.timeline !== checkpoint.source.timeline
       ? undefined
@@ -50,8 +50,8 @@ export function mirrorPosition({ source, prefix, toPrefix, revision, observedMs,
 }
 
 /**
- * Determines the state of a mirror. A checkpoint shows only the mirror's last position. The state "following" is therefore reported only if
- * a mirror process is also running and making progress.
+ * Determines the state of a mirror. The progress that is recorded in the target does not show whether the mirror is still alive. The state
+ * "following" is therefore reported only if a mirror process is also running and making progress.
  */
 async function observeState(
   mirror: LoadedMirror,
@@ -60,7 +60,8 @@ async function observeState(
   const { checkpoint, orders } = mirror.target;
   if (orders.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
-  // Signs of life are heartbeats. A mirror of an older version sends none (`givesSigns` is unset), so it is unknown whether it is running.
+  // Read the mirror's heartbeats. Mirrors of earlier etcd-ops releases send none (`givesSigns` is unset), so it is unknown whether they are
+  // running.
   const signs = await readSignsOfLife(keys, name);
   const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };

@@ -4,9 +4,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders } from './mirror-context.ts';
 
 /**
- * Requests that a mirror does not copy certain source changes, such as an accidental deletion. A skip names one revision, or the deletions
- * below a prefix. It works only if the mirror's checkpoint has not passed the change yet. Returns warnings for skips that may come too
- * late.
+ * Requests that a mirror skip certain source changes, such as an accidental deletion. A skip names either one revision, or a prefix whose
+ * deletions are skipped. It works only if the mirror has not copied the change yet. Returns warnings for skips that may come too late.
  * @throws EtcdOpsError USAGE if the target already has a skipped revision; LIMIT_EXCEEDED.
  */
 export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
@@ -16,8 +15,8 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
     ...orders,
     skips: withSkips(skips, added, checkpoint),
   }));
-  // The mirror may have advanced since the first check. Check the skips again, against the checkpoint that the mirror had when the skips
-  // were stored.
+  // The mirror may have advanced since the skips were validated. Validate them again, against the revision that the mirror had reached when
+  // they were stored.
   const atOrder = (await target.checkpointAtOrder())!;
   for (const skip of added) requireAhead(skip, atOrder);
   return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
@@ -44,8 +43,8 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
 }
 
 /**
- * Adds skips to the stored ones. Skips that the mirror has already passed are kept, so that a comparison does not report the skipped
- * changes as differences. The oldest passed skips are dropped only if the total exceeds `SKIPS_MAX`.
+ * Adds entries to the stored list of changes to skip. Entries that the mirror has already passed are kept, so that a comparison does not
+ * report the skipped changes as differences. If the list exceeds `SKIPS_MAX`, the oldest of the passed entries are dropped.
  */
 function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
   const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];

@@ -25,7 +25,7 @@ export interface SkipPlan {
   notes: LocalizedText[];
 }
 
-/** The mirror's checkpoint, together with the source's newest revision and the timelines in the source's backups. */
+/** How far the mirror has copied, together with the source's newest revision and the histories (timelines) in the source's backups. */
 export interface ReplayRange {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
@@ -35,8 +35,8 @@ export interface ReplayRange {
 
 /**
  * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. Skipping
- * works only if the mirror replays changes one by one. After a gap, or a restore of the source (a new timeline), the mirror copies a whole
- * later state instead, and that state already includes the unwanted changes.
+ * works only if the mirror replays changes one by one. That is not the case after a gap in the backups or a restore of the source. The
+ * mirror then copies all keys of a later revision, which already includes the unwanted changes.
  * @throws EtcdOpsError USAGE if the request would have no effect.
  */
 export async function planSkips(
@@ -81,7 +81,7 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, ran
     throw timelines === undefined ? forked(own, newest) : notStored(newest);
   }
   if (stored === undefined || revision > replayedEnd(stored, range)) return skip;
-  // The mirror reaches the preceding revision either by replaying changes from its checkpoint, or by copying a full snapshot.
+  // The mirror reaches the preceding revision either by replaying changes from its current position, or by copying a full snapshot.
   const starts = [...stored.fulls.map((full) => full.revision), ...(newest === own ? [checkpoint.revision] : [])];
   const start = starts.reduce((latest, one) => (one < revision ? Math.max(latest, one) : latest), -1);
   if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, range)) === undefined) throw notReplayed();
@@ -108,8 +108,8 @@ function newestTimeline({ checkpoint, live, timelines }: ReplayRange): number {
 }
 
 /**
- * Returns the revision up to which the mirror must replay changes from stored backups. On the current timeline, that is the end of the last
- * delta, even if a newer full snapshot exists. Later changes are still in the NATS event stream.
+ * Returns the revision up to which the mirror must replay changes from the backups. For the source's current history (timeline), that is
+ * the end of the newest delta, even if a newer full snapshot exists. Later changes are still in the NATS event stream.
  */
 function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);

@@ -14,7 +14,9 @@ const STORED_POLL_MS = 1_000;
 /** A key that exists in every Kubernetes cluster. */
 const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
-/** The source revision at which the mirror is to stop. It comes with its timeline, because revision numbers can repeat after a restore. */
+/**
+ * The source revision at which the mirror is to stop. Revision numbers can repeat after a restore, so the history (timeline) is given too.
+ */
 type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 
 export interface PromotionPlan {
@@ -34,8 +36,8 @@ export async function planPromotion(
   if (timeMs !== undefined) return promotionTo(await awaitTime(mirror, timeMs));
   if (pin !== undefined) return promotionTo(await requireBackups(mirror).resolve({ kind: 'snapshot', key: pin }));
   if (at === undefined) {
-    // Read the backups only if this process does the catching up. A running mirror follows the event stream instead, and its promotion must
-    // work even if the store was lost with the source.
+    // Read the backups only if this process copies the remaining changes itself. A running mirror reads the NATS event stream instead, and
+    // its promotion must work even if the store was lost with the source.
     const newest = mirror.source.catchUp && (await mirror.source.backups?.resolve({ kind: 'latest' }));
     return { ...(newest && promotionTo(newest)), kind, goal: { promoteAt: 'latest' } };
   }
@@ -68,8 +70,8 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
 }
 
 /**
- * Returns the newest timeline that began at or before a revision, as `etcd-ops history` does. Without backups, returns the mirror's
- * timeline.
+ * Returns the newest history (timeline) that began at or before a revision, as `etcd-ops history` does. Without backups, returns the
+ * timeline that the mirror is copying.
  */
 async function findTimeline(mirror: LoadedMirror, revision: number): Promise<number> {
   const position = mirror.target.checkpoint!;

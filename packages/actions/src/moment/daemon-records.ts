@@ -13,7 +13,7 @@ import {
 import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
-/** Versions up to 0.8 do not record how often they upload a delta, so the default interval is assumed for them. */
+/** Daemons up to version 0.8 do not record how often they upload a delta, so this default interval is assumed for them. */
 const DELTA_PERIOD_MS = 10_000;
 
 /** The status records that the daemons of a cluster have written to its repository. A copy of the repository has no such records. */
@@ -60,9 +60,9 @@ export async function readDaemonRecords(
 }
 
 /**
- * Compares the daemons' records with the end of the backups. It uses the record of the daemon that most recently received a response from
- * etcd, not the record with the highest revision. A cluster that was restored to the end of its backups continues the same timeline, so a
- * higher revision in an older record may no longer exist.
+ * Compares the daemons' status records with the end of the backups. It uses the record of the daemon that most recently received a response
+ * from etcd. The record with the highest revision could be wrong: if the cluster was since restored to the end of its backups, that
+ * revision may no longer exist.
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
@@ -90,10 +90,13 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
   return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
 }
 
-/** Returns the last response from etcd that any daemon has recorded for a timeline. Renewing a record does not count as a response. */
+/**
+ * Returns the most recent response from etcd that a daemon has recorded for one history (timeline). Merely renewing a record does not
+ * count.
+ */
 export function findLastSeen({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision | undefined {
   const [last] = writersOfTimeline(writers, timeline);
-  // A standby does not know which timeline its revisions belong to, so its record is used only for the newest timeline.
+  // A standby daemon does not know which history (timeline) its revisions belong to, so its record is used only for the newest timeline.
   const isNewest = writers.every(({ record }) => record.timeline <= timeline);
   return last && (seenAfter(last, isNewest ? standbys : [])[0] ?? last.seen);
 }
@@ -116,7 +119,9 @@ function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-/** If a daemon has moved on to another timeline, returns its record as if the daemon had stopped at the end of the given timeline. */
+/**
+ * If a daemon has moved on to another history (timeline), returns its record as if the daemon had stopped at the end of the given timeline.
+ */
 function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
   const { former, due: _, ...record } = entry.record;
   if (former?.timeline !== timeline) return entry;

@@ -5,6 +5,8 @@ export interface ListedBackups {
   store: ObjectStore;
   inventory: Inventory;
   identities?: Identities | undefined;
-  /** The changes that were still in NATS, and not uploaded, after the flush that preceded the listing. */
+  /**
+   * An upload of the captured changes is requested before the listing. These are the changes that were still waiting in NATS afterwards.
+   */
   unstored?: UnstoredChanges | undefined;
 }

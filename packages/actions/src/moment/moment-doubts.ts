@@ -63,9 +63,9 @@ function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, {
 }
 
 /**
- * Warns if the restored state comes after a deletion whose alarm is still open. Only the first such deletion is reported. An alarm's age is
- * measured at the time of the restored state, not now. A cluster that stopped right after the deletion may be restored days later, and must
- * still get the warning.
+ * Warns if the restored state comes after a deletion whose alarm is still open. If there are several, only the earliest deletion is
+ * reported. An alarm's age is measured at the time of the restored state, not now. The reason is that a cluster may stop right after a
+ * deletion and be restored days later, and the warning must still appear.
  */
 function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
   const pins = retention?.pins ?? [];

@@ -13,10 +13,10 @@ import { momentDoubts, type DoubtOptions } from './moment-doubts.ts';
 import { settleMoment, type SettledMoment } from './settle-moment.ts';
 import { explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
 
-/** Timeout of the flush before a read or a preview. It is short, because `nats req` waits 5 s by default. */
+/** How long a read or a preview waits for captured changes to be uploaded. It is short, because `nats req` waits only 5 s by default. */
 export const READ_FLUSH_MS = 3_000;
 
-/** Backups whose newest changes may still be in the backlog of a daemon or fleet. */
+/** Backups whose newest changes may have been captured by a daemon or fleet, but not yet uploaded. */
 export interface GrowingBackups<Listed extends ListedBackups = ListedBackups> {
   /** Requests the upload of the changes up to a point in time, or of all changes, and returns those that are still not uploaded. */
   flush: (upTo: WantedMoment | undefined) => Promise<UnstoredChanges | undefined> | undefined;
@@ -24,12 +24,12 @@ export interface GrowingBackups<Listed extends ListedBackups = ListedBackups> {
 }
 
 export interface ResolvedMoment extends SettledMoment {
-  /** The restore plan. Its first warnings are about the choice of the point in time. */
+  /** The backup files to restore from. Its list of warnings begins with those about the choice of the point in time. */
   plan: RestorePlan;
   backups: ListedBackups;
 }
 
-/** Lists the backups after the captured changes `upTo` a point in time have been uploaded, or after that upload has failed. */
+/** Requests the upload of the captured changes up to the point in time `upTo`, and then lists the backups, even if the upload failed. */
 export async function listBackups<Listed extends ListedBackups>(
   { flush, list }: GrowingBackups<Listed>,
   upTo?: WantedMoment,
@@ -62,7 +62,7 @@ export async function resolveMoment(
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     const end = restorableRanges(inventory).at(-1);
-    // Changes that are missing after the newest backup cannot be the reason why an earlier revision is not restorable.
+    // If the requested revision is before the end of the backups, changes that are missing after that end do not explain the error.
     const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
     const records = isEarlier ? undefined : await readRecords();
     throw explainByUnstored(error, unstoredWarnings(backups, records, options.nowMs));

@@ -10,15 +10,16 @@ import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
 import type { WantedMoment } from '../restore/restore-request.ts';
 
-/** The requested point in time, after any deletion that it refers to has been found. */
+/** The requested point in time. A request such as "before this deletion" has already been converted to a revision. */
 export interface SettledMoment {
   restoreTo: CoreTarget;
   beforeDelete?: BeforeDelete;
 }
 
 /**
- * Resolves a restore target of the form "before this deletion" to a revision, and a pin to its state. Other targets are returned unchanged.
- * @throws EtcdOpsError REVISION_NOT_RESTORABLE when no such deletion was captured, and what reading the deltas throws.
+ * Converts a restore target of the form "before this deletion" to a revision, and a pin (a named, protected revision) to the state that it
+ * protects. Other targets are returned unchanged.
+ * @throws EtcdOpsError REVISION_NOT_RESTORABLE if the backups have no matching deletion; the errors of reading the deltas.
  */
 export async function settleMoment(
   store: ObjectStore,

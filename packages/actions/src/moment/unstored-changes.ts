@@ -14,9 +14,9 @@ import type { ListedBackups } from './listed-backups.ts';
 type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
- * Warns about changes that are known or likely to be missing at the end of the backups, based on the result of the flush and on the
- * daemons' records. A failed flush causes no warning if the delta has been uploaded since, if a full snapshot contains the changes, or if
- * the backlog contained only lease TTLs.
+ * Warns about changes that are known or likely to be missing at the end of the backups. The evidence is the daemons' records, and the
+ * result of the request to upload the captured changes. If that request failed, there is still no warning in three cases: the delta has
+ * been uploaded since, a full snapshot contains the changes, or only lease TTLs were waiting.
  */
 export function unstoredWarnings(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
@@ -52,7 +52,10 @@ export function unstoredWarnings(
   return [];
 }
 
-/** Warns about changes that are missing at the end of an earlier timeline. Users restore that state after etcd has restarted empty. */
+/**
+ * Warns about changes that are missing at the end of an earlier history (timeline). Users restore an earlier timeline after etcd has
+ * restarted empty.
+ */
 export function formerEndWarnings(
   inventory: Inventory,
   timeline: number,
@@ -62,7 +65,7 @@ export function formerEndWarnings(
   const ranges = restorableRanges(inventory);
   const range = ranges.findLast((one) => one.timeline === timeline);
   if (range === undefined || range === ranges.at(-1)) return [];
-  // Standbys are ignored, because they do not know which timeline their revisions belong to.
+  // Standby daemons are ignored, because they do not know which history (timeline) their revisions belong to.
   const { reached, hosts } = compareWithEnd({ writers, standbys: [] }, range, nowMs);
   return reached === undefined
     ? []

@@ -80,7 +80,7 @@ export async function askForHistory(
   };
 }
 
-/** Asks a restorer over NATS to compare two points in time. */
+/** Asks the restorer service over NATS to compare two points in time. */
 export async function askForDiff(request: DiffReadRequest, context: RemoteReadContext): Promise<DiffResult> {
   const message = { ...request, from: encodeWord(request.from), to: encodeWord(request.to) };
   const { first, pages } = await askRestorers({ read: 'diff', answer: diffAnswerSchema }, message, context);
@@ -111,7 +111,7 @@ export async function askForDiff(request: DiffReadRequest, context: RemoteReadCo
 
 const NOTHING_BEFORE = { keysBefore: 0, liveBytesBefore: 0 };
 
-/** Asks a restorer over NATS to measure the space that keys use. */
+/** Asks the restorer service over NATS to measure the space that keys use. */
 export async function askForUsage(request: UsageReadRequest, context: RemoteReadContext): Promise<UsageResult> {
   const message = { ...request, since: request.since && encodeWord(request.since) };
   const { first, pages } = await askRestorers({ read: 'usage', answer: usageAnswerSchema }, message, context);

@@ -12,8 +12,8 @@ const BATCH_KEYS = 500;
 const FIRST_KEY = Buffer.of(0);
 
 /**
- * Opens the backed-up keyspace at one point in time, as the restorer service serves it over NATS. A first read of a dummy key resolves
- * `point`, such as a time, to a revision. All later reads use that revision, so newer backups do not change their results.
+ * Opens the backed-up keyspace at one point in time, through the restorer service over NATS. It begins by reading a dummy key, which
+ * resolves `point` (for example a time) to a revision. All later reads use that revision, so newer backups do not change their results.
  */
 export async function askForMoment(
   point: MomentReadRequest,

@@ -18,7 +18,7 @@ export async function askRestorers<Answer extends Page>(
   { restorers, signal }: RemoteReadContext,
 ): Promise<{ first: Answer; pages: AsyncIterable<Answer> }> {
   const { bus, cluster, onOpening, onAnswer } = restorers;
-  // Restorers reject unknown fields, so fields that do not apply to this request are omitted.
+  // The restorer service rejects unknown fields, so fields that do not apply to this request are omitted.
   const message = {
     cluster,
     ...request,
@@ -50,7 +50,7 @@ export function required<Fact>(fact: Fact | undefined): Fact {
   });
 }
 
-/** Reports the warnings in a response as hints. Restorers up to version 0.7 send no warnings with a diff or a history. */
+/** Shows the warnings in a response to the user. Up to version 0.7, the restorer service sends no warnings with a diff or a history. */
 export function receiveWarnings(
   { warnings = [], warningFacts }: Partial<SentWarnings>,
   { onHint }: RemoteReadContext,
@@ -59,7 +59,7 @@ export function receiveWarnings(
   for (const [index, en] of warnings.entries()) onHint?.({ en, zh: chinese[index] ?? en });
 }
 
-/** Returns the metadata of the point in time that a restorer has opened, and reports its warnings as hints. */
+/** Returns the metadata of the point in time that the restorer service has opened, and shows its warnings to the user. */
 export function receiveMoment(sent: MomentDescription | undefined, context: RemoteReadContext): MomentFacts {
   const { reached, warnings, warningFacts, ...moment } = required(sent);
   receiveWarnings({ warnings, warningFacts }, context);

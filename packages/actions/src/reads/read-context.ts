@@ -32,7 +32,7 @@ export type MomentPoint = Pick<
 export interface ReadPoint extends MomentPoint {
   /** Selects the revision before the newest deletion of these objects. */
   beforeDeleteObjects?: Partial<SelectionWords>;
-  /** Set if the state is opened only to look up names. The user has not asked for this state, so its warnings are not shown. */
+  /** Set if the state is opened only to look up names. The user has not asked for this state, so warnings about it are not shown. */
   isLookup?: true;
 }
 
@@ -72,8 +72,8 @@ interface SharedContext {
 export interface LocalReadContext extends SharedContext {
   backups: ReadBackups;
   /**
-   * Receives the warnings about the first and last point in time of a diff or a history. Warnings about a state that is opened for reading
-   * are in that state's `facts` instead.
+   * Receives the warnings about the start and the end of a diff or a history. When a single point in time is opened, its warnings are in
+   * its `facts` instead.
    */
   onWarnings?: (warnings: readonly Warning[]) => void;
   cluster?: RunningCluster | undefined;
@@ -88,5 +88,5 @@ export interface RemoteReadContext extends SharedContext {
   restorers: Restorers;
 }
 
-/** The context of a read, which runs either in this process or on the restorers of a fleet. The result is the same. */
+/** The context of a read. The read runs either in this process or in a fleet's restorer service, with the same result. */
 export type ReadContext = LocalReadContext | RemoteReadContext;

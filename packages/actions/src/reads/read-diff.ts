@@ -58,9 +58,9 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
 }
 
 /**
- * Returns whether a diff compares the values in two complete states, instead of only reading the deltas between them. Deltas show which
- * keys were written, but not whether a key ended up with its old value. Complete states are compared if one side is a named backup or the
- * running cluster, or if the request has `values`.
+ * Returns whether a diff compares two complete states, instead of only reading the deltas between them. Deltas show which keys were
+ * written, but not whether a key ended up with its old value. Complete states are compared if the request has `values`, or if one side is a
+ * named backup or the running cluster.
  */
 function comparesValues({ from, to, values }: DiffReadRequest): boolean {
   const kinds = [from.kind, to.kind];
@@ -111,7 +111,7 @@ async function compareInRepository(
   const { signal, progress, onWarnings } = context;
   const repository = await backups.repository();
   const { store, inventory, identities } = repository;
-  /** Returns the restore plan for one side of the diff, or undefined for the running cluster, which needs none. */
+  /** Returns which backup files to restore for one side of the diff. Returns undefined if that side is the running cluster. */
   const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
     if (word.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], word.key);

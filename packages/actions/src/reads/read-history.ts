@@ -35,7 +35,8 @@ export async function readHistory(request: HistoryReadRequest, context: ReadCont
     ? (await import('./ask-for-lists.ts')).askForHistory(request, context)
     : readHere(request, context));
   const decrypt = decrypter(context);
-  // Restorers compute the changed fields themselves, except for encrypted objects, because they never receive the encryption keys.
+  // The restorer service computes the changed fields itself. It cannot do so for encrypted objects, because it never receives the
+  // encryption keys.
   const addsFields = request.fields !== false && (!isRemote || (request.values === true && decrypt !== undefined));
   return addsFields
     ? { ...history, entries: notedHistory(history.entries, { earlier: history.earlier, decrypt }) }
@@ -96,9 +97,9 @@ async function warningsOfEnds(
 }
 
 /**
- * Opens the change history in the backups, for the command, the restorers and the console. Each restore begins a new timeline, so the
- * history spans several timelines. It starts at the chosen timeline (by default the newest), and continues back through the timelines that
- * it was restored from.
+ * Opens the change history in the backups. `etcd-ops history`, the restorer service and the console all use this function. Each restore
+ * begins a new sequence of revisions, called a timeline. The history covers the chosen timeline (by default the newest), and the earlier
+ * timelines that it was restored from.
  * @throws EtcdOpsError NO_BACKUP
  */
 export async function openHistory(

@@ -28,8 +28,9 @@ export async function readMoment(point: MomentReadRequest, context: ReadContext)
 }
 
 /**
- * Returns the time to show for an opened state: the requested time, or else the time at which etcd reached the revision. If resolving the
- * point in time gave a warning, the time of the revision is always shown, because the backups may not have the state at the requested time.
+ * Returns the time to show for an opened state. That is the requested time if there is one, and otherwise the time at which etcd reached
+ * the revision. If resolving the request gave a warning, the backups may not have the state at the requested time. The revision's time is
+ * then shown instead.
  */
 export function timeOfMoment(
   { time }: Pick<MomentPoint, 'time'>,

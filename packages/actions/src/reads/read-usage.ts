@@ -24,8 +24,8 @@ export async function readUsage(request: UsageReadRequest, context: ReadContext)
 }
 
 /**
- * Opens the earlier state that `since` specifies by time or revision. A revision is looked up first in the timeline of the measured state,
- * because revision numbers can repeat after a restore, which begins a new timeline.
+ * Opens the earlier state that `since` specifies by time or revision. A restore begins a new history (timeline), in which revision numbers
+ * can repeat. So the timeline of the measured state is the first place in which a revision is looked up.
  */
 async function openEarlier(
   word: BackupWord & { timeline?: number },

@@ -5,15 +5,17 @@ import { sendWarnings, type MomentFacts } from '@etcd-ops/core';
 export interface Restorers {
   bus: Bus;
   cluster: string;
-  /** The user that the restorer records in the audit trail of a write. */
+  /** The user name that the restorer service records in the audit trail of a write. */
   user?: string | undefined;
-  /** This is called while the restorer opens the backups. */
+  /** Reports progress while the restorer service opens the backups. */
   onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
-  /** This is called when the restorer has answered, so that the caller can clear its progress display. */
+  /** Called when the restorer service has answered, so that the caller can clear its progress display. */
   onAnswer?: (() => void) | undefined;
 }
 
-/** Converts the metadata of an opened backup state for a restorer's answer. `reached` is when etcd reached that revision. */
+/**
+ * Converts the metadata of an opened backup state for the restorer service's reply. `reached` is when etcd reached the state's revision.
+ */
 export function describeMoment(facts: MomentFacts): MomentDescription {
   const { cluster = '', timeline = 1, revision, compactRevision, observedMs, databaseBytes, warnings } = facts;
   return {

@@ -67,8 +67,8 @@ export async function selectAtMoment<Opened extends Moment>(
     );
     return { ...selected, moment: await openNamed() };
   }
-  // The request wants the state just before the selected objects were deleted, so the selection has to come first. Its kinds and labels are
-  // resolved in the newest backup and in the history.
+  // The request asks for the state just before the selected objects were deleted, so the objects must be identified before that state can
+  // be opened. Their kinds and labels are looked up in the newest backup and in the history.
   const { timeline } = request;
   const newest = momentSource(() => open({ allowOlder: true, ...(timeline !== undefined && { timeline }) }));
   const lookup = { sources: { moments: [newest], history }, labels: history && { sources: [history] } };

@@ -10,8 +10,7 @@ export function newestOf({ timeline }: SettledQuorumRequest): { kind: 'latest'; 
 
 /**
  * Checks that `recover quorum` could restore on this host, before the user is asked to stop the surviving members. A restore needs writable
- * directories and the decryption key. The check also passes if there is no backup, because the data of a surviving member can be used
- * instead.
+ * directories and the decryption key. Having no backup is not an error, because the data of a surviving member can be used instead.
  * @throws EtcdOpsError IDENTITY_MISSING, USAGE, STORE_..., CANCELLED.
  */
 export async function checkRebuild(

@@ -31,7 +31,10 @@ export interface MemberPaths {
 export interface DirectoryState extends MemberPaths {
   /** The cluster id. Undefined if the WAL is lost, because only the WAL records the id. */
   clusterId: bigint | undefined;
-  /** The database file: either the directory's own database, to which its WAL still has to be applied, or a salvaged snapshot file. */
+  /**
+   * The path of the database file. This is either the directory's own database, or a snapshot file that was rebuilt from a damaged
+   * directory. In the first case, the WAL still has to be applied.
+   */
   database: string;
   info: StoreInfo;
   revision: number;
@@ -41,7 +44,8 @@ export interface DirectoryState extends MemberPaths {
 }
 
 /**
- * The newest backed-up revision, and the auth state of the full snapshot that it is based on. Older manifests do not record the auth state.
+ * The newest backed-up revision, and the auth state in the full snapshot that precedes it. Manifests from earlier etcd-ops releases do not
+ * record the auth state.
  */
 export interface BackupsEnd {
   revision: number;
@@ -51,8 +55,8 @@ export interface BackupsEnd {
 type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
 
 /**
- * How many full snapshots to try as the base for replaying a WAL, newest first. An older snapshot needs more of the WAL, so it helps only
- * if the newer snapshots are damaged or belong to a different raft log.
+ * How many full snapshots to try as the base for replaying a WAL, newest first. An older snapshot needs more of the WAL. It therefore helps
+ * only if the newer snapshots are damaged or belong to a different raft log.
  */
 const FULLS_MAX = 3;
 
@@ -67,8 +71,8 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
   /**
-   * @param timeline The timeline to which the directories belong. Later timelines, such as that of an etcd that restarted empty, are
-   * ignored.
+   * @param timeline The history in the backups to which the directories belong. Later timelines are ignored. One begins, for example, when
+   * etcd restarts empty.
    */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
@@ -77,8 +81,8 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Returns the state of an intact directory, which is normally read in place. If its WAL contains changes to users, the state is rebuilt
-   * instead, because a restore applies only keys and leases from a WAL.
+   * Returns the state of an intact directory, which is normally read in place. A restore applies only keys and leases from a WAL. So if the
+   * WAL contains changes to etcd users, the database is rebuilt instead.
    */
   async ofIntact(dataDir: string, facts: DataDirFacts): Promise<DirectoryState> {
     const salvaged = facts.authChangesAhead > 0 ? (await this.salvage({ dataDir })).state : undefined;
@@ -128,7 +132,7 @@ export class DirectoryStates implements AsyncDisposable {
     return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
   }
 
-  /** Returns whether a state was verified to have the same rows as the backups, up to the newest backed-up revision. */
+  /** Returns whether a state was verified to have the same key versions as the backups, up to the newest backed-up revision. */
   async isConfirmed(state: DirectoryState): Promise<boolean> {
     return (await this.#compare(state)).value === 'yes';
   }
@@ -158,8 +162,8 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Yields the newest full snapshots that a WAL can be replayed onto. They must still have their cluster's raft index, which `etcd-ops
-   * compact` overwrites.
+   * Yields the newest full snapshots that a WAL can be replayed onto. Such a snapshot must have its original raft index, which `etcd-ops
+   * compact` does not preserve.
    */
   async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
     const backups = this.#backups;

@@ -69,10 +69,12 @@ if [ -n "$pod" ]; then start_pod "$pod"; else systemctl start --no-block etcd; f
 `;
 
 /**
- * Returns the script that installs the restored data of a member on its host. For `recover quorum` without `--ssh`, the user runs one such
- * script for each member. The script can be repeated, both after an interruption and after etcd has started: the old data is moved aside
- * only once, and data that etcd has already started on is never overwritten with the restored copy again. `isOnHosts` means that the data
- * was restored on the member's host, and need not be copied. `token` identifies the recovery.
+ * Returns the script that installs a member's restored data on its host. For `recover quorum` without `--ssh`, the user runs this script
+ * for each member.
+ *
+ * The script is safe to repeat, both after an interruption and after etcd has started. It moves the old data aside only once, and never
+ * overwrites the new data once etcd has started on it. `isOnHosts` means that the data was restored on the member's host, and need not be
+ * copied. `token` identifies the recovery.
  */
 export function hostScript(
   { member, made, place }: RestoredMember,

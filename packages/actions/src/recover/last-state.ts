@@ -65,8 +65,9 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
 }
 
 /**
- * Limits the endpoints for a last snapshot to the surviving members whose HashKV does not contradict the backups. There is no majority to
- * compare the members with, so without this check a damaged member's data could become the newest backup.
+ * Chooses the endpoints from which a final snapshot of the old cluster may be taken. Only surviving members whose HashKV does not
+ * contradict the backups qualify. Without this check, a damaged member's data could become the newest backup, because there is no majority
+ * to compare with.
  * @returns undefined if no endpoint is left.
  */
 export async function withoutDamaged(

@@ -86,9 +86,9 @@ function newestFirst(left: DirectoryState, right: DirectoryState): number {
 }
 
 /**
- * Detects whether the top-ranked directory is from an etcd that restarted on an empty disk. Such an etcd can have the old cluster id and
- * any term, but its log is missing entries that are committed in another directory. Entries in backups or in an intact database are always
- * committed.
+ * Detects whether the directory that looks newest is from an etcd that restarted on an empty disk. That etcd can have the old cluster id
+ * and an arbitrary raft term. It is recognised because its log is missing entries that are committed in another directory. Entries in
+ * backups or in an intact database are always committed.
  */
 async function hasRestartedEmpty(
   first: DirectoryState,
@@ -169,8 +169,8 @@ async function inspectCandidate(
 }
 
 /**
- * Returns whether more directories match a candidate than differ from it. If there is no majority, the user must decide, by specifying only
- * the directories that are correct.
+ * Returns whether most of the other directories agree with a candidate directory. If there is no majority, the user must decide, by
+ * specifying only the directories that are correct.
  * @throws EtcdOpsError PROOF_FAILED if neither a majority nor the backups show which directory is correct.
  */
 async function isBackedByMost(
@@ -200,7 +200,7 @@ async function isBackedByMost(
 }
 
 /**
- * Compares two databases up to the last revision of the older one. Returns undefined if the newer database is compacted beyond that
+ * Compares two databases up to the highest revision that both have reached. Returns undefined if one of them is compacted beyond that
  * revision.
  */
 async function areEqual(one: DirectoryState, other: DirectoryState, signal: AbortSignal): Promise<boolean | undefined> {

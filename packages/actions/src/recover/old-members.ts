@@ -67,8 +67,8 @@ export async function askOldAddresses(
 
 /**
  * Returns an error if an old member may still be running, because old members could form a second cluster beside the new one. An address
- * that neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall, so the user must confirm with `--stopped` that
- * the member at that address is off. This function has no side effects.
+ * that neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall. The user must confirm with `--stopped` that the
+ * member at that address is off. This function has no side effects.
  * @throws EtcdOpsError USAGE if an entry of `stopped` matches no known member or URL.
  */
 export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, AddressAnswer>): EtcdOpsError | undefined {

@@ -145,7 +145,7 @@ function lost(name: string): LocalizedText {
 }
 
 function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin, 'steps' | 'why'> {
-  // If two members have the same name, this member rejoins with its id as its name. With the old name, a repeated run would select the
+  // If two members have the same name, this member uses its id as its new name. If it kept the old name, a repeated run would select the
   // wrong member.
   return {
     name: member.word,
@@ -238,7 +238,10 @@ function stepsOf(
   return { steps: [], why: { en: `${name} is healthy`, zh: `${name} 是健康的` } };
 }
 
-/** Returns whether the user has confirmed that this member is stopped, and neither the member nor its peers indicate that it is running. */
+/**
+ * Returns whether the user has confirmed that this member is stopped. The result is false if the member or its peers indicate that it is
+ * running.
+ */
 function isDeclaredStopped(member: AssessedMember, { stopped = [] }: Wanted): boolean {
   const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
   return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;

@@ -46,11 +46,11 @@ import { newRecoveryToken, shouldResume } from './resume-rules.ts';
 
 export interface QuorumContext extends MemberContext, BackupsContext {
   clusterName: string;
-  /** The state directory. It contains the record from which a later run resumes. */
+  /** The state directory. It contains the progress record from which a later run resumes. */
   stateDir: string;
   /** True if the bucket is read as it was at an earlier time (`--store-as-of`). */
   isStoreAsOf?: boolean | undefined;
-  /** Connects to the services of a fleet, whose restorers may restore the data directly on the members' hosts. */
+  /** Connects to the services of a fleet. Its restorer services may be able to restore the data directly on the members' hosts. */
   connect?: (() => Promise<Bus>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }
@@ -76,7 +76,7 @@ export type QuorumStep =
   | { kind: 'compare'; record: QuorumRecord }
   /** Old members may still be running. Applying this step backs up their last state, and throws `obstacle`. */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
-  /** A restorer service on each member's host restores its data. `pools` maps each member to the pool of that restorer. */
+  /** A restorer service on each member's host restores the data. `pools` maps each member to the pool name that addresses its restorer. */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   /** This machine restores the data directories of all members. */
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
@@ -126,8 +126,8 @@ async function nextStep(
   const last = await readLastState(access, signal);
   if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
   if ('en' in last.backup) notes.push(last.backup);
-  // If the backups cannot be opened, keep the error instead of throwing it. The restorers of a fleet may be able to reach the store even if
-  // this host cannot.
+  // If the backups cannot be opened, keep the error instead of throwing it. A fleet's restorer service may be able to reach the store even
+  // if this host cannot.
   const backups = await orError(context.openBackups);
   if (!isEtcdOpsError(backups) && backups.kind === 'repository' && request.timeline === undefined) {
     refuseOpenLoss(backups.inventory);
@@ -197,7 +197,7 @@ async function inspectOldCluster(
   const isForgotten = clientUrls === undefined && known?.join() !== ofRecord?.join();
   return {
     newMembers: { members, clientUrls: clientUrls ?? known, isBegun: (await readRecord(stateDir)) !== undefined },
-    // An import records the cluster id 0 if it does not know the real one.
+    // An imported backup has the cluster id 0 if the real id was unknown.
     clusterId: id === undefined || id === '0' ? undefined : BigInt(`0x${id}`),
     old: {
       members,
@@ -223,8 +223,8 @@ function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMemb
 }
 
 /**
- * Builds the error that asks the user to list the new members. The recorded members are only suggested, because the record may be out of
- * date.
+ * Builds the error that asks the user to list the new members. The members that are recorded in the backups may be out of date, so the
+ * error only suggests them.
  */
 function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
   const message = {
@@ -271,8 +271,8 @@ async function planNewCluster(
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
-    // Take the warnings about missing changes from the restorers' plan. Their later results will not have these warnings, because the
-    // restore requests specify an exact revision.
+    // Take the warnings about missing changes from the restorer services' reply to the planning request. Their later replies will not have
+    // these warnings, because the restore requests specify an exact revision.
     const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
     notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
@@ -300,8 +300,8 @@ async function planNewCluster(
 }
 
 /**
- * Plans the restore from the newest data directory or from the backups. Returns undefined if the restorers of a fleet can restore the
- * newest state. Restorers can restore only from the backups, not from a data directory.
+ * Plans the restore from the newest data directory or from the backups. Returns undefined if a fleet's restorer services can restore the
+ * newest state. Those services can restore only from the backups, not from a data directory.
  */
 async function planNewest(
   { request, old, clusterId, notes }: Rebuilding,
@@ -334,7 +334,8 @@ async function planNewest(
   const { restore, notes: more } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(placesOf),
-      // The members' usual data directories belong to the newest timeline, so their revisions cannot be compared with an earlier timeline.
+      // The members' usual data directories belong to the cluster's newest history (timeline). Their revisions cannot be compared with an
+      // earlier timeline.
       usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,
@@ -360,7 +361,10 @@ async function planNewest(
   return { ...restore, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Plans a restore by the restorers on the members' hosts. Returns undefined if there is no fleet, or if a host has no restorer. */
+/**
+ * Plans a restore by the restorer services on the members' hosts. Returns undefined if there is no fleet, or if a host does not run that
+ * service.
+ */
 async function planOnHosts(
   request: SettledQuorumRequest,
   members: readonly MemberSpec[],
@@ -410,8 +414,8 @@ function readPools(words: readonly string[]): Map<string, string> {
 }
 
 /**
- * Returns the record of the recovery. The record of an interrupted run is reused if it restores the same state in the same way: on this
- * machine, or on the hosts. Otherwise the new cluster gets a new token, so that old members cannot join it.
+ * Returns the progress record for this recovery. The record of an interrupted run is reused if both runs restore the same state, and do so
+ * in the same place (this machine or the hosts). Otherwise the new cluster gets a new cluster token, so that old members cannot join it.
  */
 function recordFor(
   { request, old, earlier, notes }: Rebuilding,

@@ -21,7 +21,7 @@ export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
 const ANY_GAIN: Gain = { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0 };
-/** The minimum gain for which a cluster is defragmented if it is far below its quota. */
+/** A cluster that is far below its quota is defragmented only if that frees at least this much space. */
 const WORTH_A_PAUSE: Gain = { reclaimBytesMin: DEFRAG_GAIN_MIN.bytes, reclaimRatioMin: DEFRAG_GAIN_MIN.percent / 100 };
 
 export interface SpaceSteps {
@@ -137,8 +137,8 @@ function describeFullest({ word, quotaShare }: AssessedMember, isAlarmed: boolea
 }
 
 /**
- * Returns the revision up to which history may be compacted. Only history that is already backed up is compacted. The result is therefore
- * lower than the newest full snapshot's revision if the daemon has not yet captured all changes up to that snapshot.
+ * Returns the revision up to which history may be compacted. Only history that is already backed up is compacted. The result is normally
+ * the revision of the newest full snapshot. It is lower if the daemon has not yet captured all changes up to that snapshot.
  */
 export function safeRevision(full: number, captured: number | undefined): number {
   return captured === undefined ? full : Math.min(full, captured);

@@ -11,7 +11,7 @@ const recordSchema = z.object({
   /** The initial cluster token, which all members of the new cluster must share. */
   token: z.string(),
   initialCluster: z.string(),
-  /** The timeline and the revision that are restored. */
+  /** The revision that is restored, and the history (timeline) that it belongs to. */
   timeline: z.number(),
   revision: z.number(),
   /** True if a restorer service on each member's host writes the data directory. False if this process writes all of them. */
@@ -22,7 +22,7 @@ const recordSchema = z.object({
   dataDir: z.string(),
   /** The revision at which the members start. Set once all data directories are complete. */
   startRevision: z.number().optional(),
-  /** The restore requests that were sent to the restorers. */
+  /** The restore requests that were sent to the restorer services. */
   requested: z
     .object({
       /**
@@ -42,8 +42,8 @@ export type QuorumRecord = z.infer<typeof recordSchema>;
 const FILE_NAME = 'recover-quorum.json';
 
 /**
- * Reads the record of an unfinished recovery. Returns undefined if there is none, or if it cannot be read. A new recovery then gets a new
- * token.
+ * Reads the progress record of an unfinished recovery. Returns undefined if there is none, or if it cannot be read. The next recovery then
+ * starts over, with a new cluster token.
  */
 export async function readRecord(stateDir: string): Promise<QuorumRecord | undefined> {
   return recordSchema.safeParse(await tryReadJson(join(stateDir, FILE_NAME))).data;

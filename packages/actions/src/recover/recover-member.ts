@@ -134,7 +134,7 @@ class MemberRun {
 
   async toEnd(): Promise<void> {
     const { cluster } = this.#plan;
-    // The backup stage reads the cluster's state itself when it ends.
+    // A backup, if one is planned, ends by reading the cluster's state again. Otherwise the state is read here.
     if (!this.#plan.steps.includes('backup')) await this.#assess();
     for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
@@ -253,7 +253,7 @@ class MemberRun {
     return true;
   }
 
-  /** @throws EtcdOpsError PROOF_FAILED unless the data of the only voting member matches the backups. */
+  /** @throws EtcdOpsError PROOF_FAILED if the data of the cluster's single voting member is not confirmed to match the backups. */
   async #compareAlone(): Promise<void> {
     const { openBackups, signal, tempDir } = this.#context;
     const member = this.#cluster.members.find(({ isLearner }) => !isLearner)!;

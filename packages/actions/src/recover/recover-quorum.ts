@@ -164,7 +164,7 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   let { record } = plan;
   if (record.startRevision !== undefined) return { record, onHosts: onHostsResult(plan, false) };
   const { bump = newest.bumped, ids, attempt = 0 } = record.requested ?? {};
-  // It is unknown whether the restorers accepted the requests of the interrupted run, so the target directories may already exist.
+  // The restorer services may or may not have accepted the interrupted run's requests, so the target directories may already exist.
   if (ids === undefined && attempt > 0 && request.dataDir === undefined) {
     const text = {
       en: `the interrupted run may have left an unused copy of the data on the hosts: ${record.dataDir}`,
@@ -198,8 +198,8 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
 }
 
 /**
- * Waits for the restorers' jobs, and reports their combined progress.
- * @throws EtcdOpsError the failure of the first restore that fails, CANCELLED.
+ * Waits for the restore jobs on the members' hosts, and reports their combined progress.
+ * @throws EtcdOpsError the error of the first job that fails; CANCELLED.
  */
 async function awaitRestores(
   bus: Bus,

@@ -77,8 +77,8 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
 
 /**
  * Compacts up to `revision`, unless etcd has already compacted further. A compaction request waits only for the member that received it. So
- * every member gets its own requests, each for a revision one higher than the last. Each member gets two requests, because a member frees
- * the compacted pages only with its next commit.
+ * every member gets its own requests, and each request uses a revision one higher than the previous request. Each member gets two requests,
+ * because a member frees the compacted pages only with its next commit.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.assess();
@@ -97,8 +97,8 @@ async function compact(session: ClusterSession, revision: number): Promise<void>
 }
 
 /**
- * Defragments the members. Only the member that received the last compaction request is known to have finished the compaction. So the other
- * members are defragmented again while their databases stay much larger than the smallest one.
+ * Defragments the members. Some members may not have finished the compaction yet, because only the recipient of the final compaction
+ * request was awaited. A member is therefore defragmented again while its database stays much larger than the smallest one.
  */
 async function defragmentAll(
   plan: SpacePlan,
@@ -121,8 +121,9 @@ async function defragment(
   { request, cluster, steps, gainMin }: SpacePlan,
   session: ClusterSession,
 ): Promise<DefragReport> {
-  // etcd updates its size in use only on a commit (storage/backend/backend.go), and a full database accepts no writes, so that size may be
-  // out of date. After a compaction, all members are therefore defragmented, unless there is a learner, which etcd does not defragment.
+  // etcd updates a database's in-use size only on a commit (storage/backend/backend.go). A full database accepts no writes, so its in-use
+  // size may be out of date. After a compaction, all members are therefore defragmented regardless of that size. The exception is a cluster
+  // with a learner, because etcd does not defragment learners.
   const isForAll = steps.includes('compact') && !cluster.members.some(({ isLearner }) => isLearner);
   const reclaimBytesMin = isForAll ? 0 : gainMin.reclaimBytesMin;
   const { access, signal } = session.context;

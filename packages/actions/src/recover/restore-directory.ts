@@ -13,8 +13,8 @@ export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' |
 }
 
 /**
- * Plans a restore from the data directory of a stopped member instead of from the backups. `salvage` is set if its database was damaged,
- * and was rebuilt into a temporary file. The plan and the report then name the directory, not that file.
+ * Plans a restore from the data directory of a stopped member instead of from the backups. `salvage` is set if the member's database was
+ * damaged, and was rebuilt into a temporary file. The output still names the data directory, not the temporary file.
  */
 export async function planDirectoryRestore(
   { dataDir, database, revision, salvage }: DirectoryState,

@@ -64,8 +64,8 @@ export function certificatesOf(pem = ''): X509Certificate[] {
 }
 
 /**
- * Returns whether a PEM file has expired. A bundle of CAs works while any CA in it is valid, but a certificate chain expires with its first
- * certificate.
+ * Returns whether a PEM file has expired. A bundle of CAs works while at least one of its CAs is valid. A certificate chain expires when
+ * the first certificate in the file does.
  */
 export function hasExpired(pem: string): boolean {
   const all = certificatesOf(pem);

@@ -15,8 +15,8 @@ export interface EtcdContainer {
   process: string;
   initialCluster: string | undefined;
   /**
-   * The kind of address. A `private` address changes when the container is recreated. An address is `guessed` if the container engine could
-   * not be queried for the ports.
+   * The kind of address at which the container is reached. A `private` address changes when the container is recreated. An address is
+   * `guessed` if the container engine could not be queried for the ports.
    */
   address: 'published' | 'private' | 'guessed';
   /** How a client on the host connects to this etcd. Absent if etcd listens only inside its container. */
@@ -25,7 +25,7 @@ export interface EtcdContainer {
 
 const CONTAINER_ID = /[0-9a-f]{64}/g;
 
-/** This script inspects the containers. Its output template omits their environment variables, which may contain secrets. */
+/** This script inspects the containers. It does not print their environment variables, which may contain secrets. */
 const INSPECT = String.raw`part own cgroup; cat "$root/proc/self/cgroup" 2>/dev/null || :
 format='[{{json .Name}},{{json .NetworkSettings}},{{json .Mounts}}]'
 for id in $ids; do

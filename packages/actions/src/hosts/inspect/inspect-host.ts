@@ -103,8 +103,8 @@ export async function findClientAccess(
 }
 
 /**
- * Ranks the services that may be the host's etcd. The lowest rank is chosen. A running process is preferred to an idle unit, a process on
- * the host to a process in a container, and `etcd` to `etcd-events`.
+ * Ranks the services that may be the host's etcd. The service with the lowest rank is chosen. A running process ranks before an idle unit.
+ * A process on the host ranks before a process in a container. `etcd` ranks before `etcd-events`.
  */
 function rankOf({ kind, id, text, isIdle }: HostService): number {
   if (isIdle) return 4;

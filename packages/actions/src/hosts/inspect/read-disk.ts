@@ -15,7 +15,7 @@ import { DISABLE_FILE } from './read-units.ts';
 import { fetchParts, PARKED } from './survey-host.ts';
 
 export interface HostDisk {
-  /** The ids in the member's WAL, or undefined if that cannot be read. */
+  /** The cluster id and member id in the member's WAL, or undefined if the WAL cannot be read. */
   identity: { clusterId: bigint; memberId: bigint } | undefined;
   /** The names of the entries in the data directory. */
   entries: string[];
@@ -30,9 +30,12 @@ export interface HostDisk {
   /** What the systemd unit executes. With a wrapper `script`, etcd's real flags are unknown. */
   program: 'binary' | 'script' | 'missing';
   version: string | undefined;
-  /** The record of the last recovery of this etcd. */
+  /** The progress record that the most recent recovery of this etcd has left on the host. */
   record: HostRecord | undefined;
-  /** The token of the last recovery on this host, if it recovered a different etcd, such as a separate etcd for Kubernetes events. */
+  /**
+   * The id (token) of the host's most recent recovery. It is set only if that recovery was for a different etcd, such as one for Kubernetes
+   * events.
+   */
   otherToken?: string | undefined;
 }
 

@@ -44,8 +44,8 @@ export function readPods(parts: Parts): HostService[] {
 }
 
 /**
- * Finds manifests that define the same pod twice, such as etcd.yaml and etcd.yaml.bak. Only pods that run one of `programs` are checked.
- * The kubelet would read both files, because it skips only names that begin with a dot.
+ * Finds manifests that define the same pod twice, such as etcd.yaml and etcd.yaml.bak. The kubelet would read both files, because it skips
+ * only names that begin with a dot. The search is limited to pods that run one of `programs`.
  */
 export function findDuplicateManifests(services: readonly HostService[], programs: RegExp): string[] {
   const pods = services

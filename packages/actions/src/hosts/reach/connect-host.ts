@@ -9,8 +9,8 @@ import { Sudo, type AskSudoPassword } from './sudo.ts';
 type Connection = HostShell & AsyncDisposable;
 
 /**
- * Opens a root shell on a host. `template` is another SSH destination: if the login fails, it is retried with that destination's user, port
- * and key from ~/.ssh/config.
+ * Opens a root shell on a host. If the login fails, it is retried with the user, port and key that ~/.ssh/config gives for `template`,
+ * which is another SSH destination.
  */
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
@@ -32,8 +32,8 @@ export const SOCKET_FOLDER = '/tmp';
 const LOGIN_SETTINGS = /^(?:user|port|identityfile|certificatefile|proxyjump|proxycommand) .*$/gm;
 
 /**
- * Returns the function that opens root shells for one command. The local machine is reached without ssh. The function throws EtcdOpsError
- * HOST_UNREACHABLE, BINARY_MISSING, or HOST_FAILED if it cannot become root.
+ * Returns a function that opens root shells on hosts during one etcd-ops command. The local machine is reached without ssh. The returned
+ * function throws EtcdOpsError HOST_UNREACHABLE or BINARY_MISSING. It throws HOST_FAILED if it cannot become root.
  */
 export function createConnector(askPassword?: AskSudoPassword): Connect {
   const sudo = new Sudo(askPassword);

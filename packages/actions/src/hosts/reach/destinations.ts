@@ -7,7 +7,7 @@ export interface NamedHost {
 }
 
 /**
- * Matches an SSH destination. The user and the host may contain only the characters of names, because ssh may pass them to the shell of a
+ * Matches an SSH destination. Shell metacharacters are not allowed in the user or host, because ssh may pass both to the shell that runs a
  * ProxyCommand.
  */
 const URI = /^(ssh:\/\/(?:\w[\w.@-]*@)?)(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?$/i;
@@ -47,9 +47,9 @@ export function hostOfUrl(url: string): string {
 }
 
 /**
- * Returns the SSH destinations to try for a member that is not listed in `--ssh`. The destinations are the hostnames in the member's peer
- * URLs, combined with the user and port of the `first` host in `--ssh`. If the `first` host was given by its member name, as in `admin@m1`,
- * this member's name is tried before those hostnames.
+ * Returns the SSH destinations to try for a member that is not listed in `--ssh`. They combine the hostnames in the member's peer URLs with
+ * the user and port of `first`, the first entry of `--ssh`. If that entry uses a member name as its host, as in `admin@m1`, the member's
+ * name is tried as a hostname before the others.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];

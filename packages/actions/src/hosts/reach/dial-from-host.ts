@@ -8,7 +8,7 @@ import { endScript, firstOutput, startScript, type HostShell } from '../host-she
 import { hostOfUrl } from './destinations.ts';
 
 /**
- * A URL to connect to from a remote host, through that host's shell. An example is an etcd that listens only on the host's loopback
+ * A URL that is opened through the shell of a remote host. This reaches, for example, an etcd that listens only on that host's loopback
  * address.
  */
 export interface Port {

@@ -7,8 +7,9 @@ import { SOCKET_FOLDER } from './connect-host.ts';
 import { dialPort, probePort, type Port } from './dial-from-host.ts';
 
 /**
- * Tunnels this process's etcd connections through the members' hosts. Each URL gets a local Unix socket, which relays to the port as the
- * host sees it. The sockets are in a private directory, because the relay authenticates with the host's client certificate.
+ * Tunnels this process's etcd connections through the members' hosts. Each URL gets a local Unix socket, and connections to that socket are
+ * relayed to the URL from the host. The relay authenticates with the host's client certificate, so the sockets are kept in a private
+ * directory.
  */
 export async function routePorts(ports: ReadonlyMap<string, Port>): Promise<AsyncDisposable> {
   await using opened = new AsyncDisposableStack();
