@@ -169,7 +169,7 @@ async function inspectCandidate(
 }
 
 /**
- * Returns whether most of the other directories agree with a candidate directory. If there is no majority, the user must decide, by
+ * Returns whether more directories agree with a candidate than disagree with it. If there is no majority, the user must decide, by
  * specifying only the directories that are correct.
  * @throws EtcdOpsError PROOF_FAILED if neither a majority nor the backups show which directory is correct.
  */

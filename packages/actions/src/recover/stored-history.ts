@@ -9,8 +9,9 @@ const UNUSABLE_BACKUP_EXIT_CODES: readonly number[] = [
 ];
 
 /**
- * Gives the repair of a damaged data directory access to the backups. The returned `restore` writes a revision of the newest timeline as a
- * snapshot file, and returns false if that revision is damaged or missing. Returns undefined if the cluster has no backups here.
+ * Provides the backups to the code that repairs a damaged data directory. Returns undefined if the cluster has no backups here. The
+ * result's `restore` function writes one revision of the cluster's newest history (timeline) as a snapshot file. It returns false if that
+ * revision is damaged or missing.
  */
 export function storedHistory(
   backups: RestoreBackups | undefined,

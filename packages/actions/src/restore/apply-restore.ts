@@ -13,7 +13,7 @@ import type { RestoreContext } from './restore-request.ts';
 import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 import { runEngine, type RunOptions } from './run-engine.ts';
 
-/** The data directories to write, and the options that depend on their location. The same plan applies to all directories. */
+/** The data directories to write, and the options that depend on their location. All directories are restored from the same backups. */
 export type RestorePlace = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'raftTerm' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
@@ -23,7 +23,7 @@ export type RestorePlace = Pick<
 };
 type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;
 
-/** Placeholder membership in a snapshot file; every restore of the file writes a new one. */
+/** The placeholder member that is written into a snapshot file. Restoring the file always replaces the membership. */
 const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
 
 /**

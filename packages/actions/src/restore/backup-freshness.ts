@@ -11,8 +11,8 @@ import { findLastSeen, type DaemonRecords } from '../moment/daemon-records.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 
 /**
- * Returns how up to date the backups of the restored timeline are. The result has only revisions and times, and does not say whether
- * changes are missing. That cannot be known, because the daemon's records look the same whether etcd has stopped or is merely unreachable.
+ * Returns how up to date the backups are for the history (timeline) that is restored. The result has only revisions and times. Whether
+ * changes are missing cannot be known, because the daemon's records look the same whether etcd has stopped or is merely unreachable.
  */
 export function measureFreshness(inventory: Inventory, plan: RestorePlan, records?: DaemonRecords): BackupFreshness {
   const { timeline } = plan;
@@ -39,9 +39,9 @@ function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshne
 }
 
 /**
- * Returns when a copy of the backups was made, or undefined if the repository is not a copy. Only a secondary store that the daemon
- * maintains has a receipt with that time. Other copies are recognized by having no daemon record, and are dated by the last backup that
- * they received.
+ * Returns when a copy of the backups was made, or undefined if the repository is not a copy. If the daemon maintains the copy as a
+ * secondary store, a receipt file records the time. A copy that was made in another way is recognized by having no daemon record. The time
+ * of its newest backup is then used.
  */
 export async function readCopyTime(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
@@ -56,7 +56,7 @@ export async function readCopyTime(
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   if (fulls.every(({ manifest }) => manifest.cause === 'import')) return undefined;
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
-  // Full snapshots made by `compact` are ignored, because `compact` may have run in the copy long after the copy was made.
+  // Full snapshots made by `etcd-ops compact` are ignored, because that command may have been run on the copied backups much later.
   const received = [...fulls.filter(({ manifest }) => manifest.cause !== 'compact'), ...deltas];
   const lastMs = (received.length > 0 ? received : fulls).reduce((last, one) => Math.max(last, one.modifiedAtMs), 0);
   return new Date(lastMs).toISOString();

@@ -16,7 +16,7 @@ export interface BackupOrigin {
   endpoints?: string[];
   /** Host of the daemon that uploaded the backup. */
   host?: string;
-  /** Time of the cluster's last response; absent when not recorded. */
+  /** When etcd most recently responded to the daemon. It is absent if that was not recorded. */
   lastSeen?: string;
   /** A note that the restored members differ from the recorded members. It appears only in the JSON output of a restore. */
   otherMembers?: string;
@@ -39,7 +39,7 @@ export async function readBackupWriters(
   }
 }
 
-/** Returns the record of the daemon that wrote to a timeline most recently. */
+/** Returns the status record of the daemon that most recently wrote backups of one history (timeline). */
 export function writerOf(writers: readonly WriterEntry[], timeline: number): WriterEntry | undefined {
   return writers
     .filter(({ record }) => record.timeline === timeline)

@@ -8,8 +8,8 @@ export interface RestoreChecks {
   /** Whether to check that a key can decrypt the backups. Showing a plan requires no key. */
   identity: boolean;
   /**
-   * Whether to refuse `--safe-bump` unless all members are restored together, because separate runs would choose different revisions.
-   * `--plan` skips this check, so that the user can read the size of the bump from the plan, and pass it to the restore of every member.
+   * Whether to refuse `--safe-bump` unless all members are restored together. Separate restores would choose different revisions. `--plan`
+   * skips this check, so that the user can see the size of the revision bump and pass it to each member's restore.
    */
   bump: boolean;
 }

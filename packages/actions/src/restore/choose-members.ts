@@ -11,7 +11,7 @@ export interface WantedMembers extends MemberOptions {
   /** The values of `initialCluster` and `initialClusterToken` if the user gave them. They are absent if the defaults apply. */
   givenCluster?: string | undefined;
   givenToken?: string | undefined;
-  /** The name of the mirror whose target is restored. */
+  /** Set if this restore creates the target cluster of a mirror. It is the name of that mirror. */
   forMirror?: string | undefined;
 }
 
@@ -22,15 +22,15 @@ export interface ChosenMembers {
 }
 
 /**
- * Chooses the members and the cluster token of a restore. If all members are restored but none are specified, the members recorded in the
- * backups are used with a new token, just as for a request over NATS.
+ * Chooses the members and the cluster token of a restore. If the user asks to restore all members but does not list them, the members are
+ * taken from the backups, and get a new cluster token. Requests over NATS behave in the same way.
  * @throws EtcdOpsError USAGE
  */
 export function chooseMembers(
   { recordedMembers = [] }: Pick<PlannedRestore, 'recordedMembers'>,
   wanted: WantedMembers,
 ): ChosenMembers {
-  // The target of a mirror runs at the same time as the recorded members, so it must never get their addresses.
+  // A mirror's target cluster runs alongside the backed-up cluster, so it must never get the addresses that are recorded in the backups.
   const usesRecorded = wanted.allMembers === true && (wanted.givenCluster ?? wanted.forMirror) === undefined;
   if (!usesRecorded || recordedMembers.length === 0) return { members: planMemberDirectories(wanted) };
   const { initialCluster, clientUrls } = recordedMemberOptions(recordedMembers);

@@ -14,8 +14,8 @@ export interface ForecastRestore extends Pick<
 interface ForecastRestoreOptions {
   isExact?: boolean;
   /**
-   * If true, an earlier Kubernetes state is searched for retired encryption keys, however large it is. The default is the value of
-   * `isExact`.
+   * If true, the Kubernetes data of an earlier point in time is searched for retired encryption keys, even if the data is very large. The
+   * default is the value of `isExact`.
    */
   isThorough?: boolean | undefined;
   tempDir?: string | undefined;
@@ -25,9 +25,9 @@ interface ForecastRestoreOptions {
 }
 
 /**
- * Estimates the size of the restored database for `--plan`, and warns if it exceeds the quota or a disk. With `isExact`, it reads the
- * backups as the restore would, and falls back to the estimate if that fails. A plan must work without a decryption key and with damaged
- * objects, so a failed forecast is only a warning.
+ * Estimates the size of the restored database for `--plan`, and warns if it exceeds the quota or the free disk space. With `isExact`, it
+ * reads the backups as the restore would, and falls back to the estimate if that fails. `--plan` must work without a decryption key and
+ * with damaged backups, so a failure here is only a warning.
  */
 export async function forecastRestore(
   planned: PlannedRestore,

@@ -10,8 +10,9 @@ export type FormatOptions = (options: Record<string, string | number | boolean |
 export const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
 /**
- * Warns if the restored members differ from the members of the backed-up cluster. A restore defaults to etcdctl's member settings, not to
- * the recorded members. A restored member with the real peer URLs would contact the real hosts as soon as it starts.
+ * Warns if the restored members differ from the members of the backed-up cluster. By default, a restore uses etcdctl's member settings, not
+ * the members that are recorded in the backups. The reason is that a restored member with the real peer URLs would contact the real hosts
+ * as soon as it starts.
  */
 export function otherMembersWarnings(
   { recordedMembers: recorded = [] }: Pick<PlannedRestore, 'recordedMembers'>,
@@ -50,7 +51,7 @@ export function sameRevisionWarnings(
   const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
   const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
   if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
-  // No warning is needed if the request specifies a revision or a backup name. Any other target may resolve differently for each member,
-  // because new backups may arrive between the restores.
+  // No warning is needed if the request specifies a revision or a backup name. Any other point in time may resolve to a different revision
+  // for each member, because new backups may arrive between the restores.
   return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask })];
 }

@@ -11,8 +11,8 @@ import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
  * Refuses to restore "the newest state" after a data loss that has not been resolved yet (an open loss). For example, a supervisor restarts
- * an etcd that has lost its disk, and the empty etcd is backed up as a new timeline. Neither timeline is a safe default: the new timeline
- * is missing the old data, and the old timeline is missing everything that was written since.
+ * an etcd that has lost its disk. The empty etcd is then backed up as a separate history, called a timeline. Neither timeline is a safe
+ * default. The new one is missing the old data, and the old one is missing everything that was written since.
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {

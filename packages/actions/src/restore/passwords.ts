@@ -29,8 +29,8 @@ export async function hashPasswords(users: readonly EtcdAuth[]): Promise<Record<
 }
 
 /**
- * Compares the given passwords with the etcd users' passwords in a full snapshot, which are the ones that a restore would have. Returns
- * undefined if authentication is disabled in the snapshot.
+ * Compares the given passwords with the passwords of the etcd users in a full snapshot. A restored cluster would have the snapshot's
+ * passwords. Returns undefined if authentication is disabled in the snapshot.
  */
 export async function comparePasswords(
   { store, full, identities }: { store: ObjectStore; full: FullEntry; identities?: Identities | undefined },

@@ -45,15 +45,18 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   beforeDelete: BeforeDelete | undefined;
   /** Origin of the data; absent for a file and for backups of other tools. */
   origin?: BackupOrigin;
-  /** How current the backups of the restored timeline are; absent for a file. */
+  /** How up to date the backups of the restored history are. It is absent for a file. */
   freshness?: BackupFreshness;
-  /** The last recorded voting members in the restored timeline, or else the cluster's current voting members. */
+  /**
+   * The voting members as last recorded for the restored history (timeline). If none are recorded, these are the cluster's current voting
+   * members.
+   */
   recordedMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
-  /** The store and the keys for reading the objects of the plan. It is absent whenever `forecast` is absent. */
+  /** The store, and the decryption keys for the backup files that will be read. It is absent whenever `forecast` is absent. */
   objects?: Pick<RestoreOptions, 'store' | 'identities'>;
   /** Throws for options that the restore engine would reject. It is absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
@@ -67,8 +70,8 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
   changes: StateChanges;
   bumped: { by: number; revision: number } | undefined;
   /**
-   * The source from which to learn which encryption keys Kubernetes currently uses. It is either the configuration of the API servers, or
-   * the database that is being replaced. Both are more reliable than the newest backup. With `none`, the keys are not checked.
+   * Where to look up the encryption keys that Kubernetes currently uses: in the configuration of the API servers, or in the database that
+   * is being replaced. Both are more reliable than the newest backup. With `none`, the keys are not checked.
    */
   keyEvidence?:
     | { kind: 'configuration'; reads: (form: string) => boolean }
@@ -158,15 +161,15 @@ async function planFromRepository(
 }
 
 /**
- * Plans a restore from another tool's backups. The required part is converted first, so that revisions, times and deletions inside its
- * deltas can be selected in the usual way.
+ * Plans a restore from another tool's backups. The required files are first converted to the etcd-ops format. The usual code can then
+ * select a revision, a time or a deletion inside their deltas.
  */
 async function planFromForeign(
   { to, allowOlder, safeBump = false }: WantedRestore,
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
 ): Promise<RestoreSource> {
-  // The captured range is derived from the names of all backups, not only from the converted ones.
+  // The range of backed-up revisions is derived from the file names of all backups, not only from the converted ones.
   const captured = repository.inventory;
   if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
     const plan = planRestore(captured, to, { allowOlder });
@@ -235,7 +238,7 @@ async function planFromFile(
   await using opened = new AsyncDisposableStack();
   const unpacked = opened.use(await unpackIfPacked(file.path, { tempDir: file.tempDir, signal, onProgress }));
   const [path, name] = [unpacked?.path ?? file.path, file.name ?? file.path];
-  // Without a hash to verify the bytes, check every page, row and lease, as `inspect` does.
+  // The file has no hash with which to verify it, so check every page, key and lease, as `etcd-ops inspect` does.
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
   const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
   const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);

@@ -22,12 +22,15 @@ const REMOVE_ONE = { en: 'Remove one of the two options.', zh: '请去掉其中�
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
 
-/** The conversion of each option. The type requires an entry for every option, so that a new option cannot be accepted and then ignored. */
+/**
+ * Converts each option for the restore engine. The type requires an entry for every option, so that a new option cannot be silently
+ * ignored.
+ */
 const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: SayChange) => Partial<StateChanges>> = {
   leases: ({ leases = 'renew' }) => ({ leases }),
   leaseUnknownTtlSeconds: unknownTtl,
   bumpRevision: (wanted, say) => ({ bumpRevision: bump(wanted, say) }),
-  // Every bump already marks the older revisions as compacted.
+  // Nothing needs to be done, because a revision bump always marks the earlier revisions as compacted.
   markCompacted: () => ({}),
   safeBump: ({ safeBump = false }) => ({ safeBump }),
   clearAlarms: ({ clearAlarms = false }) => ({ clearAlarms }),
@@ -65,7 +68,8 @@ function bump(
       remedy: REMOVE_ONE,
     });
   }
-  // etcdutl also requires both flags. With a bump alone, watchers would resume in a history that differs from the one they have seen.
+  // etcdutl also requires --mark-compacted with --bump-revision. With a bump alone, watchers would resume in a history that differs from
+  // the one they have seen.
   if (by !== undefined && !markCompacted) {
     throw new EtcdOpsError('USAGE', {
       message: {

@@ -6,7 +6,10 @@ import type { ListedBackups } from '../moment/listed-backups.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers' | 'passwordHashes'>;
 
-/** The point in history to restore: any target of a restore task, or the revision before the selected Kubernetes objects were deleted. */
+/**
+ * The point in time to restore. Besides the targets of a restore task, it can be the revision before the selected Kubernetes objects were
+ * deleted.
+ */
 export type WantedMoment =
   | RestoreTask['to']
   | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };
@@ -33,7 +36,7 @@ export type RestoreBackups =
       tempDir?: string | undefined;
       /** The version of the etcd that wrote the WAL next to the file, such as `3.5.16`. */
       etcdVersion?: string | undefined;
-      /** The settings of the file's cluster, which a snapshot file does not record. */
+      /** The etcd settings of the cluster that the snapshot was taken from. The file itself does not record them. */
       settings?: MemberSettings | undefined;
     };
 

@@ -43,18 +43,18 @@ export interface EngineJob {
   input?: EngineInput;
   /** All captured backups, which show the highest revision that the cluster reached. It is absent for a snapshot file. */
   captured?: Inventory;
-  /** The safe bump, if one is wanted. It covers the writes of the old cluster until `plannedAtMs`. */
+  /** The revision bump for `--safe-bump`, if requested. It allows for the old cluster's writes up to the time `plannedAtMs`. */
   safeBump: SafeBump | undefined;
   plannedAtMs: number;
 }
 
 /**
- * How long a computed safe bump stays valid. The bump has a margin of twice the writes of one minute or more, which also covers the writes
- * during this time.
+ * How long a computed revision bump stays valid. The bump includes a margin of at least two minutes' worth of writes, which covers the
+ * writes during this time.
  */
 const BUMP_VALID_MS = 5_000;
 
-/** Writes the data directories from the objects that were planned. It does not resolve the target again. */
+/** Writes the data directories from the backup files in the plan. The requested point in time is not resolved again. */
 export async function runEngine(job: EngineJob, options: RunOptions): Promise<RestoreAroundReport> {
   const { input } = job;
   if (input === undefined) throw new Error('a preview is only shown');
@@ -79,8 +79,8 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
 }
 
 /**
- * Returns the planned bump, or computes a new bump if the plan is too old, because the old cluster may have accepted writes in the
- * meantime. A plan gets too old when the restore waits for a confirmation or for an unreachable store.
+ * Returns the planned revision bump. If the plan is too old, the bump is computed again, because the old cluster may have accepted more
+ * writes. A plan gets too old when the restore waits for a confirmation or for an unreachable store.
  */
 function validSafeBump(
   { safeBump, captured, plannedAtMs }: EngineJob,
@@ -92,8 +92,8 @@ function validSafeBump(
 }
 
 /**
- * Restores a snapshot file. Unlike a repository, a file has no other objects to fall back on, and needs no protection from garbage
- * collection.
+ * Restores a snapshot file. Unlike a restore from a repository, this has no other backups to fall back on, and need not protect its input
+ * from garbage collection.
  */
 async function restoreFile(
   { store, plan, target }: FileInput,

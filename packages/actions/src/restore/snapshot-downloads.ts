@@ -5,7 +5,7 @@ import { applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore, type PlannedRestore } from './plan-restore.ts';
 import { forecastRestore } from './forecast-restore.ts';
 
-/** The console's downloads of snapshot files: the same as `etcd-ops restore --to-file`. */
+/** Writes the snapshot files that users download from the console. They are the files that `etcd-ops restore --to-file` would write. */
 export const snapshotDownloads: SnapshotWriter = {
   async plan(state, safeBump, source) {
     const { name, flags, restoreMs } = source;

@@ -36,8 +36,8 @@ export interface SnapshotFile {
 }
 
 /**
- * Opens a file from `etcdctl snapshot save` as a store, and plans its restore. With `skipHashCheck`, a copied `member/snap/db` is accepted
- * too, and the writes that are only in its WAL are included.
+ * Presents a file from `etcdctl snapshot save` as a backup store, and plans its restore. With `skipHashCheck`, a copied `member/snap/db` is
+ * accepted too, and the writes that are only in its WAL are included.
  * @throws EtcdOpsError STORE_NOT_FOUND, SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, REVISION_NOT_RESTORABLE.
  */
 export async function planSnapshotFile(

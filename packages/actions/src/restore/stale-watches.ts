@@ -3,8 +3,8 @@ import type { FormatOptions } from './member-warnings.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
 /**
- * The revision bump for a snapshot file, which does not show which revision its cluster reached later. At 1,000 writes per second, a
- * cluster needs 11 days for this many revisions.
+ * The revision bump for a snapshot file. It is large, because the file does not show which revision the cluster reached later. At 1,000
+ * writes per second, a cluster needs 11 days for this many revisions.
  */
 export const FILE_BUMP = 1_000_000_000;
 

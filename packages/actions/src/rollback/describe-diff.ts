@@ -13,8 +13,8 @@ const LINE_LENGTH_MAX = 240;
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Returns the diff from a key's live value (`today`) to the value that the rollback writes, with a few lines of context. For a Secret, and
- * for an object that contains one, it shows only which entries change. Returns undefined if the values cannot or must not be shown.
+ * Returns the diff from a key's live value (`today`) to the value that the rollback writes, with a few lines of context. If the value is or
+ * contains a Secret, the diff shows only which entries change. Returns undefined if the values cannot or must not be shown.
  */
 export async function diffOfStep(
   step: RollbackStep,

@@ -12,7 +12,7 @@ const HARMLESS_FIELDS = new Set([
   'metadata.ownerReferences',
   'metadata.deletionTimestamp',
 ]);
-/** The names of the entries in these fields are shown. Any other field is hidden as a whole. */
+/** For these fields, a diff shows the names of the entries. Any other field is hidden as a whole. */
 const LISTED_FIELDS = new Set(['data', 'stringData', 'metadata', 'metadata.annotations', 'metadata.labels']);
 
 /** Returns both versions of an object with placeholders for their values. A placeholder shows only whether its value changes. */

@@ -8,7 +8,9 @@ import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
-/** Maximum number of status-only writes to skip in search of a real change. */
+/**
+ * The maximum number of writes to skip because they changed only the object's `.status`, while searching for the most recent real change.
+ */
 const WRITES_MAX = 20_000;
 
 interface Version {

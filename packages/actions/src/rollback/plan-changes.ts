@@ -44,9 +44,11 @@ export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved
 }
 
 /**
- * Plans a rollback by comparing the selected keys in the backup (`saved`) with those in the cluster (`live`). It writes nothing. `steps`
- * are the writes, each with the key's live value as `today`. `removals` are all keys that will disappear, including those that Kubernetes
- * deletes along with another key (`goesWith`). A cluster with `served` is reached through its API server.
+ * Plans a rollback by comparing the selected keys in the backup (`saved`) with those in the cluster (`live`). It writes nothing. If the
+ * cluster has the field `served`, it is reached through its API server.
+ *
+ * In the result, `steps` are the writes, and each step has the key's live value as `today`. `removals` lists all keys that will disappear,
+ * including those that Kubernetes deletes along with another key (`goesWith`).
  * @throws SelectionError; the errors of opening a backed-up state; ETCD_...
  */
 export async function planChanges(request: RollbackRequest, context: LocalRollbackContext): Promise<PlannedChanges> {
@@ -167,9 +169,9 @@ async function describeChanges(
 }
 
 /**
- * Computes the hash that identifies a plan. It covers the target revision, the keys to create, and the current content of each object that
- * is reverted or deleted. The content excludes the status, so a status update does not invalidate the plan. Changes to non-Kubernetes keys
- * are detected by their revisions, as for undelete.
+ * Computes the hash that identifies a rollback plan. It covers the target revision, the keys to create, and the current content of each
+ * object that is reverted or deleted. An object's `.status` is excluded, so a status update does not invalidate the plan. Changes to
+ * non-Kubernetes keys are detected by their revisions, as `undelete` does.
  */
 async function hashPlan(
   { steps, removals }: Writes,
@@ -192,8 +194,8 @@ async function hashPlan(
 }
 
 /**
- * Returns the plan without keys that changed while the user was reading it, such as leader leases.
- * @throws EtcdOpsError ROLLBACK_INCOMPLETE when it differs from the approved plan in any other way.
+ * Removes from a rollback plan the keys that changed while the user was reviewing it, such as leader leases.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE if the plan differs from the approved plan in any other way.
  */
 export async function withoutBusyChanges(
   plan: PlannedChanges,

@@ -21,17 +21,22 @@ export interface RollbackSides {
   live: Map<string, LiveKey>;
   /** The cluster's id and revision. They are read before the keys, so that every later change has a higher revision. */
   head: { clusterId: string } & SeenRevision;
-  /** True if this cluster is being backed up to the repository, so that its current state can be pinned for an undo. */
+  /**
+   * True if this cluster is being backed up to the repository. Its current state can then be protected from deletion (pinned), so that the
+   * rollback can be undone.
+   */
   isPinnable: boolean;
-  /** The pins that an interrupted run of the same request has left. This run resumes with their revision. */
+  /**
+   * The pins (protected revisions) that an interrupted run of this request has left. This run resumes with the revision that they record.
+   */
   unfinished: RollbackPins | undefined;
   /** Encrypted objects that may or may not belong to a selected Helm release. */
   unknown: LeftOutKey[];
 }
 
 /**
- * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, `followed` is the end of the
- * cluster's backups. It is undefined if the backups are a file or belong to another cluster.
+ * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, the variable `followed`
+ * holds the end of the running cluster's backups. It is undefined if the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
@@ -59,7 +64,7 @@ type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 
 /**
  * Reads the selected key as it was before its newest change, for `--last-change`.
- * @param begun The target revision of an interrupted rollback, whose own write may have become the newest change.
+ * @param begun The target revision of an interrupted rollback. It is needed because that rollback's own write may now be the newest change.
  */
 async function readLastChange(
   request: RollbackRequest,
@@ -111,7 +116,8 @@ async function readAt(
 }
 
 /**
- * Opens the requested point in time. If it is not backed up yet, this waits for the backups, because an older state would undo too much.
+ * Opens the requested point in time. If that point is not backed up yet, this waits for the backups. Using an earlier state would revert
+ * too much.
  */
 async function openNamed(
   request: RollbackRequest,
@@ -133,8 +139,8 @@ async function openNamed(
 
 /**
  * Returns the key as it was before its newest deletion, together with the objects that were deleted with it.
- * @param revision The target revision of an interrupted rollback. If it is given, the result is undefined unless that rollback undid this
- * deletion.
+ * @param revision The target revision of an interrupted rollback. If it is given and that rollback was not undoing this deletion, the
+ * result is undefined.
  */
 async function beforeDeletion(
   request: RollbackRequest,

@@ -28,8 +28,9 @@ export function rollbackCommand(request: RollbackRequest, flags: readonly string
 }
 
 /**
- * Returns the request that undoes a rollback, or undefined if nothing was pinned. The request does not confirm any deletion in advance,
- * because by the time it is sent, its plan may delete other PersistentVolumeClaims and namespaces than it would now.
+ * Returns the request that undoes a rollback, or undefined if the state before the rollback was not preserved (pinned). The request does
+ * not confirm any deletion in advance. By the time that it is sent, it may delete other PersistentVolumeClaims and namespaces than it would
+ * now.
  */
 export function undoRequestOf(
   request: RollbackRequest,

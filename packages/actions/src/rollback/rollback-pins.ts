@@ -18,8 +18,8 @@ import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
 /**
- * Within this time, repeating a request resumes an interrupted rollback. Afterwards, a relative time such as `--time 10m` is resolved
- * again.
+ * Within this time, repeating a request resumes an interrupted rollback. After it, the request starts a new rollback, and a relative time
+ * such as `--time 10m` is resolved again.
  */
 const UNFINISHED_MS = 3_600_000;
 
@@ -29,9 +29,11 @@ const UNFINISHED_MS = 3_600_000;
  * because pins are not encrypted.
  */
 export interface RollbackPins {
-  /** Pins the revision to roll back to. This pin is removed when the rollback finishes, so its existence marks an unfinished rollback. */
+  /**
+   * Protects the revision to roll back to. This pin is removed when the rollback finishes, so its existence marks an unfinished rollback.
+   */
   target: PinRecord;
-  /** Pins the state before the first write, so that the rollback can be undone. */
+  /** Protects the state from before the rollback's first write, so that the rollback can be undone. */
   present: PinRecord;
 }
 
@@ -59,7 +61,7 @@ function tagsOf(request: RollbackRequest): Record<keyof RollbackPins, string> {
   return { target: digest.slice(0, 8), present: digest.slice(8, 16) };
 }
 
-/** Returns the pins that an interrupted run of the same request has left. */
+/** Returns the pins (protected revisions) that an interrupted run of this request has left. */
 export async function unfinishedRollback(
   request: RollbackRequest,
   { store, inventory }: BackupRepository,
@@ -83,8 +85,9 @@ export interface Pinning {
 }
 
 /**
- * Pins the cluster's current state, so that the rollback can be undone. It first verifies that the backups contain the current version of
- * every selected key. A resumed rollback keeps the pins of its first run, and also pins the state that the resumed run overwrites.
+ * Pins the cluster's current state, which protects its backups from deletion, so that the rollback can be undone. It first verifies that
+ * the backups contain the current version of every selected key. A resumed rollback keeps the pins of its original run, and also pins the
+ * state that it is about to overwrite.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE if the current state is not backed up; errors of the store.
  */
 export async function pinPresent(
@@ -126,8 +129,8 @@ export async function releaseTarget(
   try {
     await removePin(store, { cluster: target.cluster, id: target.id, signal });
   } catch (error) {
-    // Ignore a store that rejects the deletion of the pin. The pin expires later. Until then, a plan for the same request reports that it
-    // resumes this rollback.
+    // Ignore the error if the store refuses to delete the pin that marks this rollback as unfinished. The pin expires later. Until then,
+    // repeating the request is reported as resuming this rollback.
     if (!isEtcdOpsError(error)) throw error;
   }
 }
@@ -161,8 +164,8 @@ async function backedUpPresent(
 }
 
 /**
- * Removes Kubernetes events and heartbeats from the scope, because they change all the time. They stay in the scope if the request's
- * options may select them for the rollback.
+ * Removes Kubernetes events and heartbeats from the keys to check, because they change all the time. They are kept if the request's options
+ * may include them in the rollback.
  */
 async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;

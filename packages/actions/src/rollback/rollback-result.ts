@@ -7,7 +7,8 @@ import { missingKeys, undoFailure } from '../undelete/missing-keys.ts';
 const { timeline, present, leftOut, changedMeanwhile, refused, withoutManagers } = undeleteResultSchema.shape;
 
 /**
- * The result of a rollback: its plan and, after writing, its outcome. It extends the restorer's NATS response with the names of objects.
+ * The result of a rollback: the planned changes and, after writing, the outcome. It adds the names of objects to the restorer service's
+ * NATS response.
  */
 export const rollbackResultSchema = z.object({
   revision: z.int().describe('the revision to roll back to'),

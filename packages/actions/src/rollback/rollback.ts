@@ -56,8 +56,8 @@ export async function prepareRollback(
 }
 
 /**
- * Pins the current state so that it can be restored, writes the plan, and reads the keys back to verify them. Use `rollbackFailure` to
- * check whether everything was rolled back.
+ * Applies a rollback. It protects (pins) the backup of the current state, writes the planned changes, and reads the keys back to verify
+ * them. Use `rollbackFailure` to check whether everything was rolled back.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE, USAGE or ETCD_WRONG_CLUSTER before anything is written; errors of etcd after some keys were
  * written.
  */
@@ -70,7 +70,7 @@ export async function applyRollback(
 
 /**
  * Plans against the newest backup if the requested point in time is not backed up yet. The newest backup is only seconds older than that
- * point, so it is taken to have the same volume claims.
+ * point, so both are assumed to have the same PersistentVolumeClaims.
  */
 async function planWithoutWaiting(
   request: RollbackRequest,

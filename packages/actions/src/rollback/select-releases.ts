@@ -18,9 +18,9 @@ interface Search extends LocalRollbackContext {
 }
 
 /**
- * Adjusts the keys of a rollback to Helm releases. With `--release`, it selects only that release's objects, including those outside its
- * namespace. For whole namespaces, it adds the cluster-scoped objects of their releases, so that no release is only partly rolled back. An
- * object is a part of a release if it has Helm's annotations in the backup (`then`) or in the cluster (`now`).
+ * Adjusts the keys of a rollback so that no Helm release is only partly rolled back. With `--release`, only that release's objects are
+ * selected, including those outside its namespace. If whole namespaces are selected, the cluster-scoped objects of their releases are
+ * added. An object belongs to a release if it has Helm's annotations in the backup (`then`) or in the cluster (`now`).
  */
 export async function withReleases(scope: KeyScope, request: RollbackRequest, search: Search): Promise<ReleaseScope> {
   const { namespace: namespaces, release, kind, objectName, selector } = request;

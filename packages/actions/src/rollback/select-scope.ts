@@ -13,8 +13,8 @@ export interface SelectedScope extends KeyScope {
 }
 
 /**
- * Returns the keys that a request selects. An object is selected if it has the requested labels either in the backup or in the cluster. In
- * this way, a changed label is reverted, and the same selectors select the same keys when the rollback is undone.
+ * Returns the keys that a request selects. An object is selected if it has the requested labels either in the backup or in the cluster.
+ * This lets the rollback revert a changed label. It also makes the selectors match the same keys again when the rollback is undone.
  */
 export async function selectScope(
   request: RollbackRequest,
@@ -47,8 +47,8 @@ export async function selectScope(
 }
 
 /**
- * Adds the key prefixes of API servers that were first started after the target revision. Their keys must be treated as Kubernetes objects
- * too, whose deletion involves finalizers and confirmations.
+ * Adds the key prefixes of API servers that did not exist yet at the target revision. Their keys must be treated as Kubernetes objects too,
+ * because deleting an object involves finalizers and confirmations.
  */
 export function withLiveRegistries(
   registryPrefixes: readonly string[],

@@ -11,7 +11,7 @@ export function isObjectDeletion({ action, object }: RollbackStep): boolean {
  * Returns the deletions that a rollback must skip after it failed to restore an object's old ownerReferences. Deleting that object's
  * current owner would make the garbage collector delete the object too. So all deletions of Kubernetes objects are skipped, and reported as
  * `kept`.
- * @param endangered An object that should have got its old owners back, but was not written.
+ * @param endangered The object whose old ownerReferences could not be written.
  */
 export function withheldDeletions(
   steps: readonly RollbackStep[],

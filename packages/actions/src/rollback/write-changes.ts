@@ -20,7 +20,8 @@ import type { RollbackResult } from './rollback-result.ts';
 import { isObjectDeletion, withheldDeletions } from './withhold-deletions.ts';
 
 /**
- * Applies a rollback: pins the current state for an undo, writes the plan, and reads the keys back to verify them.
+ * Applies a rollback. It protects (pins) the backup of the current state, writes the planned changes, and reads the keys back to verify
+ * them.
  * @throws EtcdOpsError the errors of `pinPresent` before anything is written, and ETCD_... after some keys were written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
@@ -40,15 +41,18 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
   return { ...plan.result, ...(undo === undefined ? {} : { undo }), ...outcome };
 }
 
-/** Returns the keys of a scope that are visible through an API server. Only these keys are written, so only they need to be pinned. */
+/**
+ * Returns the selected keys that are visible through an API server. The rollback writes only these keys, so only their current values must
+ * be backed up.
+ */
 function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
   return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && served.shows(name) };
 }
 
 /**
- * Writes the steps directly to etcd, one stage (group of the write order) after another. A step's `today` is the live value that the plan
- * saw. If an object did not get its old owners back, Kubernetes could garbage-collect it together with its current owner. The object is
- * then `endangered`, and the rollback stops before it deletes any objects.
+ * Writes the planned changes directly to etcd, in stages that follow the write order. A step's `today` is the key's live value at the time
+ * of planning. If an object's old ownerReferences could not be restored, Kubernetes could garbage-collect the object together with its
+ * current owner. The object is then `endangered`, and the rollback stops before it deletes any objects.
  */
 async function writeToEtcd(
   plan: PlannedChanges,
@@ -117,7 +121,7 @@ async function writeToEtcd(
   };
 }
 
-/** Returns whether a revert changes an object's owners. It compares the final values, because `reprieveClaim` changes owners, too. */
+/** Returns whether reverting an object changes its owners. The final values are compared, because `reprieveClaim` changes owners too. */
 function takesOwners(
   { action, key, object, value, today }: RollbackStep,
   encryption: LocalRollbackContext['encryption'],
@@ -132,8 +136,8 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /**
- * Returns the old leases that still exist. Restored keys are attached to these leases again, because no client would renew a newly granted
- * lease. A lease with the same id but a different TTL is excluded, because it is a different lease.
+ * Returns the leases from the backup that still exist in etcd. Restored keys are attached to these leases again, because no client would
+ * renew a newly granted lease. A lease whose id matches but whose TTL differs is a different lease, and is excluded.
  */
 async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
@@ -147,9 +151,9 @@ async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetC
 }
 
 /**
- * Rejects a rollback that needs an explicit confirmation which the request does not include.
+ * Rejects a rollback if the request is missing a required confirmation.
  * @throws EtcdOpsError the errors of `assertWritable`; USAGE for a deletion that is not confirmed, and if the current state cannot be
- * pinned.
+ * preserved (pinned).
  */
 export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request' | 'result'>): void {
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');

@@ -58,7 +58,10 @@ interface Repository {
   identities: Identities | undefined;
 }
 
-/** Returns a source for the history of all timelines, or of one timeline and the timelines that it descends from. */
+/**
+ * Returns a source that reads all key versions in the backups. If a history (timeline) is given, only that timeline and its ancestors are
+ * read.
+ */
 export function repositorySource(
   open: () => Promise<Repository>,
   { timeline, ...options }: Omit<KeyHistoryOptions, 'range'> & { timeline?: number | undefined },

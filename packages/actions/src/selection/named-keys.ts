@@ -29,11 +29,11 @@ const NEIGHBOURS_MAX = 20_000;
 const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
 
 /**
- * Tracks which of the keys, objects and namespaces that the user specified were found by a read. This is used to distinguish a misspelt
- * name from something that once existed.
+ * Tracks which of the user's keys, objects and namespaces a read has found. This is used to distinguish a misspelt name from something that
+ * once existed.
  */
 export class NamedKeys {
-  /** The selection to read with. It records the names that it matches, so that they are not searched for again. */
+  /** The key filter to use for the read. It records the names that it matches, so that they are not searched for again. */
   readonly selection: KeySelection;
   readonly #unseen: Set<Named>;
   readonly #prefix: string | undefined;
@@ -130,7 +130,7 @@ function namedKey(written: string): Named {
     const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
     if (below.length === 1) return didYouMean(keyText(below[0]!));
     if (below.length > 1) return (say) => didYouMean(say.option('prefix', prefix));
-    // Search the key's own folder first. In a large keyspace, a search of all keys could hit its limit before it gets to that folder.
+    // Search the key's own folder first. In a large keyspace, a search of all keys could hit its limit before reaching that folder.
     for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
       const nearest = nearestName(written, (await listKeys(moment, { ranges: [prefixRange(folder)] })).map(keyText));
       if (nearest !== undefined) return didYouMean(nearest);

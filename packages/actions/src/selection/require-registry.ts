@@ -10,7 +10,7 @@ import { isInAny, type KeySource } from './key-sources.ts';
 import { SelectionError } from './selection-error.ts';
 
 /**
- * Checks whether a wrong registry prefix is the reason why a selection of objects was empty.
+ * Checks whether a selection of objects was empty because the Kubernetes key prefix (`--etcd-prefix`) is wrong.
  * @throws SelectionError if the sources have no namespace below these prefixes, but have namespaces below another prefix.
  */
 export async function requireRegistry(
@@ -21,7 +21,7 @@ export async function requireRegistry(
   if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
   const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
   const clusters = [...(await findRegistries(sources))].map(prefixesOfCluster);
-  // OpenShift's second prefix has no namespaces, and the user may have specified only that prefix.
+  // OpenShift uses two prefixes, and one of them has no namespaces. The user may have specified only that one.
   if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
   const flag = (say: Surface): string => say.option('registry-prefix', shellWord(clusters[0]!.join(',')));
   throw new SelectionError(

@@ -104,7 +104,10 @@ function wordOf({ plural, group }: Pick<CustomKind, 'plural' | 'group'>): string
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-/** Returns the kinds that match a word. An exact match of the API group wins over groups that only begin with it. */
+/**
+ * Returns the kinds that match a name given by the user. If the name has an API group, an exact match of the group wins over a prefix
+ * match.
+ */
 function meantKinds(kinds: readonly CustomKind[], word: KindWord): CustomKind[] {
   const meant = kinds.filter((kind) => isMeant(kind, word));
   const exact = meant.filter(({ group }) => group === word.group);

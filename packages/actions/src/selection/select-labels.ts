@@ -5,7 +5,9 @@ import { SelectionError } from './selection-error.ts';
 
 export interface LabelContext {
   sources: readonly KeySource[];
-  /** For a key with several versions, whether the labels of `any` version may match, or only those of the `last` one. */
+  /**
+   * Which versions of a key are matched against the labels: `any` accepts a match in at least one version, and `last` only in the newest.
+   */
   counts: 'any' | 'last';
   /** Decrypts a value that the API server has encrypted at rest. */
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;

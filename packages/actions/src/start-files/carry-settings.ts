@@ -48,12 +48,13 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
     const inFile = ofFile.spelled.get(name);
     return inFile === undefined || isSame(name, inFile, written) ? [] : [{ name, written, inFile }];
   });
-  // Set the compaction mode explicitly, to the default of the command-line flag. The configuration file of etcd 3.4 and 3.5 has no such
-  // default, and etcd fails to start without the setting.
+  // Set the compaction mode explicitly, to the default of the command-line flag. etcd 3.4 and 3.5 do not apply that default when they read
+  // a configuration file, and then fail to start.
   if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
     settings.set('auto-compaction-mode', 'periodic');
   }
-  // A setting that is not listed has its default value, unless the configuration refers to another file that may set it.
+  // If the configuration does not list a setting, the setting has its default value. That is not certain if the configuration refers to
+  // another file.
   const isComplete = config !== undefined && !config.flags.has('config-file');
   const sources: SettingSources = {
     learned: [...ofCluster.spelled.keys()],

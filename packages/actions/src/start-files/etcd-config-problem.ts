@@ -4,8 +4,8 @@ import { isSetting, parseMemberConfig } from './member-config.ts';
 /** Settings that only an etcd server has. Many others, such as `name` and `data-dir`, are also flags of etcd-ops. */
 const SERVER_ONLY_SETTINGS = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
 /**
- * A file without a server-only setting counts as an etcd configuration only if it has this many etcd settings. Fewer may just be mistakes
- * in an etcd-ops configuration.
+ * A file without a server-only setting counts as an etcd configuration only if it has at least this many etcd settings. A smaller number
+ * may just be mistakes in an etcd-ops configuration.
  */
 const SETTINGS_MIN = 3;
 
@@ -16,8 +16,8 @@ const FORMS = {
 };
 
 /**
- * Runs `read` on a `--config` file. If that fails because the user passed etcd's own configuration, this throws one error that says so,
- * instead of an error for each line.
+ * Runs `read` on a `--config` file. If reading fails because the file is etcd's own configuration, a single error explains that, instead of
+ * one error for each line.
  */
 export function withEtcdConfigRefused<Settings>(name: string, text: string, read: () => Settings): Settings {
   try {

@@ -13,8 +13,8 @@ interface Named {
 }
 
 /**
- * Reads the settings of the reachable members. If they differ, the settings of the member with the largest quota are used. The first member
- * to reach its quota blocks writes for the whole cluster, so a new member must not have a smaller quota than the others.
+ * Reads the settings of the reachable members. If they differ, the settings of the member with the largest quota are used. As soon as one
+ * member reaches its quota, the whole cluster stops accepting writes. A new member must therefore not have a smaller quota than the others.
  */
 export async function learnSettings(
   members: readonly (Named & { endpoint?: string | undefined; status?: MemberStatus | undefined })[],

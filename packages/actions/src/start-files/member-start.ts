@@ -23,7 +23,7 @@ export interface MemberStart {
   /** Further flags of etcd, without dashes, with their values as on a command line. */
   settings: Record<string, string>;
   sources: SettingSources;
-  /** The values that had to be guessed. `certificates` is the guessed folder of the certificate files. */
+  /** The values that had to be guessed. `certificates` is the folder in which the certificate files are assumed to be. */
   assumptions?: { certificates: string | undefined; dataDir: boolean; clientUrls: boolean };
 }
 
@@ -39,11 +39,11 @@ export interface TlsFiles {
 export interface SettingSources {
   /** The settings that were read from the running cluster or its backup. */
   learned: string[];
-  /** The TLS settings that were derived from those of the running members. */
+  /** The TLS settings that were derived from the running members' TLS settings. */
   likeOthers?: string[];
   /** The member's configuration file, if the user specified one, and the settings that were taken from it. */
   file: { path: string; taken: string[] } | undefined;
-  /** The settings for which the configuration file differs from the cluster. The start files have the cluster's value. */
+  /** The settings whose value in the configuration file differs from the cluster's value. The generated files use the cluster's value. */
   differing: { name: string; written: string; inFile: string }[];
   /** The settings that cannot be written to start files, or that this version of etcd does not support. */
   leftOut: string[];

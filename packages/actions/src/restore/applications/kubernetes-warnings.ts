@@ -8,7 +8,7 @@ const KEYS_NAMED_MAX = 10;
 interface Reading {
   /** The path of the restored database. If it is absent, the state is read from the backups. */
   database?: string;
-  /** If true, the backups of an earlier Kubernetes state are read to compute the warnings, however large they are. */
+  /** If true, the warnings for a restore to an earlier point in time are computed even if that means reading very large backups. */
   isThorough?: boolean;
   scratchDir?: string | undefined;
   signal?: AbortSignal | undefined;
@@ -46,7 +46,7 @@ async function readState(
   if (state.isWhole || !isPast) return state;
   if (plan.deltas.length === 0) {
     // Read one delta to find out whether this is a Kubernetes cluster, before spending time on the full snapshot. Kubernetes constantly
-    // renews its leases, so every delta of such a cluster has Kubernetes keys.
+    // renews its leases, so every delta of a Kubernetes cluster has Kubernetes keys.
     const deltas = captured?.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas.slice(-1) ?? [];
     const last = { full: plan.full, deltas, revision: deltas[0]?.last ?? plan.revision };
     state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
@@ -82,7 +82,7 @@ async function keyWarnings(
   const readReplaced = async () =>
     keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
   const replaced = await readReplaced().catch(orElse(undefined));
-  // The replaced data may itself come from an earlier restore, in which case it does not show which keys are in use today.
+  // The data that is being replaced may itself come from an earlier restore. It then does not show which encryption keys are in use today.
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
   const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);
@@ -131,8 +131,8 @@ function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefine
 }
 
 /**
- * Returns an error handler that returns a fallback value. A failure to compute a warning must not fail the restore. Nothing is hidden,
- * because the restore itself reports unreadable objects.
+ * Returns an error handler that returns a fallback value. A failure to compute a warning must not fail the restore. Ignoring the error is
+ * safe, because the restore itself reports unreadable backup files.
  */
 function orElse<Fallback>(fallback: Fallback): (error: unknown) => Fallback {
   return (error) => {

@@ -4,9 +4,9 @@ import type { PlannedRestore } from '../plan-restore.ts';
 type Cluster = Pick<RestoreOptions, 'dataDirs' | 'initialCluster' | 'token' | 'raftTerm'>;
 
 /**
- * Chooses the raft term of a restore, unless the caller has specified one. The term is increased only if all members are restored together.
- * Separate runs would choose different terms. Also, if old members are still running, one restored member with a higher term would force
- * their leader to step down.
+ * Chooses the raft term of a restore, unless the caller has specified one. The term is increased only if all members are restored together,
+ * for two reasons. Separate restores would choose different terms. And if old members are still running, a single restored member with a
+ * higher term would force their leader to step down.
  */
 export function planTerm(
   { plan, captured }: Pick<PlannedRestore, 'plan' | 'captured'>,
@@ -23,7 +23,7 @@ export function planTerm(
 }
 
 /**
- * The warning that the raft term decreases. It is also given whenever the result is a snapshot file, because etcd's own restore of a file
- * starts at the first term.
+ * Warns that the restored cluster has a lower raft term than the old one. A restore to a snapshot file always gets this warning, because
+ * etcd resets the term when it restores a file.
  */
 export const TERM_FALLS = new Warning('raftTermFalls', {});

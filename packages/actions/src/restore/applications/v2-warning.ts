@@ -10,7 +10,7 @@ interface OldData {
   walDir?: string | undefined;
 }
 
-/** Returns the first top-level names among keys of the v2 API. */
+/** Returns the first few top-level names among the keys of etcd's v2 API. */
 export function v2NamesOf(keys: readonly { key: string }[]): string[] {
   return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].toSorted().slice(0, NAMES_MAX);
 }

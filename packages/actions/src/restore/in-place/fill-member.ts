@@ -12,7 +12,8 @@ export function isFilled({ id, dataDir }: InPlace): boolean {
 
 /**
  * Runs the first step of an in-place restore: `write` restores the member into a staging folder inside its data directory. The old data
- * stays untouched until `swapMember` exchanges the two. The new files get `place.owner`, or else the owner of the old ones.
+ * stays untouched until `swapMember` replaces it with the staged data. The new files belong to `place.owner` if that is set, and otherwise
+ * to the owner of the old files.
  */
 export async function fillMember<Result>(
   place: InPlace & { owner?: Owner | undefined },
@@ -38,14 +39,14 @@ export async function fillMember<Result>(
   }
 }
 
-/** Removes the staged data when a restore is abandoned before the swap, because the old etcd needs the disk space. */
+/** Removes the staged data of a restore that was abandoned before it replaced the old data. The old etcd needs the disk space. */
 export async function discardFill({ id, dataDir, walDir = dataDir }: InPlace): Promise<void> {
   for (const directory of new Set([dataDir, walDir])) {
     await rm(join(directory, stagedName(id)), { recursive: true, force: true });
   }
 }
 
-/** Creates the staging folder, and removes those of abandoned restores. */
+/** Creates the staging folder, and removes the staging folders of abandoned restores. */
 async function prepare(directory: string, staged: string): Promise<void> {
   await makeDirectories(directory, 0o700);
   for (const name of await readdir(directory)) {

@@ -35,8 +35,8 @@ import type { StoppedMember } from './stopped-member.ts';
 import { swapMember } from './swap-member.ts';
 
 /**
- * A safety margin for revisions that clients saw before a crash, but that are only in the WAL. etcd commits its database far more often
- * than once in this many revisions.
+ * A safety margin for the revision bump. After a crash, clients may have seen revisions that are in the WAL but not in the database. etcd
+ * commits its database so often that their number stays far below this margin.
  */
 const UNCOMMITTED_REVISIONS_MAX = 1_000_000;
 
@@ -53,7 +53,7 @@ export interface InPlacePlan {
 
 /**
  * Adapts a restore plan to the member whose data it replaces.
- * @param planned A plan without a safe bump, because the old data may require a larger bump.
+ * @param planned A plan that has no revision bump (`--safe-bump`) yet, because the member's old data may require a larger bump.
  * @throws EtcdOpsError MEMBER_ALONE, USAGE.
  */
 export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: MemberPlan): InPlacePlan {
@@ -133,8 +133,8 @@ function keptMembership(
 ): Membership | undefined {
   const members = old.members ?? recorded;
   const [own] = members;
-  // Check whether this member is among the recorded members. Its own data may wrongly show a single-member cluster, if it lost its disk and
-  // restarted empty.
+  // Check whether the backups list this member as part of the cluster. If the member lost its disk and restarted empty, its own data may
+  // wrongly show a single-member cluster.
   const isRecorded = recorded.some(({ peerUrls }) => peerUrls.some((url) => own?.peerUrls.includes(url)));
   const several = [members, given.initialCluster, isRecorded ? recorded : []].find(({ length }) => length > 1);
   if (several !== undefined) {
@@ -154,8 +154,8 @@ function keptMembership(
 }
 
 /**
- * Chooses the revision to bump to. It must exceed the revision of the old data as well as that of the backups, because an earlier restore
- * may have bumped the revision without being backed up.
+ * Chooses the revision to bump to. It must exceed the revisions of both the old data and the backups. The old data can be ahead if an
+ * earlier restore bumped the revision, and no backup was taken afterwards.
  */
 function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
   const reached = old.revision ?? 0;

@@ -22,7 +22,7 @@ import { ASIDE, asideName, type InPlace, STAGED } from './folder-names.ts';
 
 type Directories = Omit<InPlace, 'id'>;
 
-/** The data that a restore is going to replace. A field is absent if the data that it comes from is missing or damaged. */
+/** Describes the member's data that a restore is going to replace. A field is absent if the files that hold it are missing or damaged. */
 export interface StoppedMember extends Directories {
   hasData: boolean;
   /** The owner to give the restored files. It is set only if this process runs as root, because etcd could not read files owned by root. */
@@ -100,7 +100,7 @@ function requireDataDirectory(dataDir: string): void {
   });
 }
 
-/** Finds the old `member` folder, even if an earlier restore moved it and was then killed in the middle of the swap. */
+/** Finds the old `member` folder, even if an earlier restore moved it aside and was killed before the new data was in place. */
 function findMemberFolder(dataDir: string): string | undefined {
   const asides = readdirSync(dataDir)
     .flatMap((name) => STAGED.exec(name)?.[1] ?? [])

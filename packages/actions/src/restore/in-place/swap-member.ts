@@ -7,8 +7,8 @@ import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-n
 /** The entries that etcd keeps in a data directory. `member_id` is written by the scripts of Bitnami's image. */
 const DATA_ENTRIES = /^(?:member|member_id)$/;
 /**
- * A file next to the data directory. If the preStop hook of Bitnami's image has written it, the image empties the data directory at the
- * next start.
+ * The name of a file that the preStop hook of Bitnami's image writes next to the data directory. If the file exists, the image empties the
+ * data directory at the next start.
  */
 const REMOVAL_LOG = 'member_removal.log';
 /** Matches WAL segments, and the temporary files and backups that etcd creates next to them. */
@@ -30,7 +30,7 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   if (hasWork && (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
   }
-  // The WAL is swapped first, because the staging folder in the data directory is the marker of an unfinished swap.
+  // The WAL is replaced first. The staging folder in the data directory marks the replacement as unfinished, so it must be handled last.
   if (walDir !== undefined) await swap(walDir, id, WAL_FILES);
   await swap(dataDir, id, DATA_ENTRIES);
   const beside = dirname(dataDir);
@@ -53,7 +53,7 @@ async function swap(directory: string, id: string, etcdEntries: RegExp): Promise
   }
   const content = join(staged, CONTENT);
   const names = existsSync(content) ? await readdir(content) : [];
-  // If the member was started in the middle of the swap, it has created new, empty data.
+  // If etcd was started after the old data was moved aside but before the restored data was in place, it has created new, empty data.
   for (const name of names.filter((one) => existsSync(join(directory, one)))) {
     await renameDurably(join(directory, name), join(aside, `${name}.${Date.now()}`));
   }

@@ -8,8 +8,8 @@ type CommonOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'wait
 
 /**
  * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause keeps new
- * options from being forgotten. Each option must be passed on, or be listed as a `CommonOption` or an `IdleOption` (one without effect on
- * an API server).
+ * options from being forgotten. Each option must be passed on, or be listed in `CommonOption` or `IdleOption`. An `IdleOption` has no
+ * effect on an API server.
  * @throws SelectionError as `apiOptions`.
  */
 export function rollbackApiOptions(request: RollbackRequest): ApiOptions {

@@ -23,9 +23,12 @@ interface CompareOptions {
 }
 
 /**
- * Compares an object from the backup with its `current` version on the API server, by the rules of `compareVersions`. Returns `present` if
- * nothing needs to be reverted, the manifest to write, or a reason to leave the object out. `takesOwners` says that the old ownerReferences
- * are restored, too. Immutable fields are not checked here, because the API server refuses such changes itself.
+ * Compares an object from the backup with its `current` version on the API server, by the rules of `compareVersions`. The result is one of:
+ * - `present`, if nothing needs to be reverted.
+ * - The manifest to write. `takesOwners` says that the old ownerReferences are restored too.
+ * - A reason to leave the object out.
+ *
+ * Immutable fields are not checked here, because the API server itself refuses to change them.
  */
 export function compareServed(
   one: PortableObject,
@@ -54,8 +57,8 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
-  // While a volume is protected with the Retain policy, an annotation records its original reclaim policy. Such a volume is not reverted,
-  // because that would remove the annotation.
+  // While etcd-ops protects a volume with the Retain policy, an annotation records the original reclaim policy. A protected volume is not
+  // reverted, because that would remove the annotation.
   return hasSameSpec && former === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

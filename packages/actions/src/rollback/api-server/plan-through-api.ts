@@ -33,8 +33,8 @@ interface Sides {
 }
 
 /**
- * Plans a rollback through an API server. Deletions and their safety checks are planned as for etcd. All other writes are planned as for an
- * undelete.
+ * Plans a rollback through an API server. Deletions and their safety checks use the same code as a rollback directly in etcd. All other
+ * writes use the code of `undelete`.
  * @throws EtcdOpsError KUBERNETES_FAILED, also if the API server refuses to list the objects that a deletion would cascade to.
  */
 export async function planThroughApi(
@@ -92,7 +92,10 @@ export async function planThroughApi(
   };
 }
 
-/** Marks a kind as left out of the rollback if the API server refused to list it, because new objects of that kind cannot be detected. */
+/**
+ * Marks a kind as left out of the rollback if the API server refused to list it. Without the list, newly created objects cannot be
+ * detected.
+ */
 function unlisted(
   request: RollbackRequest,
   served: ServedCluster,

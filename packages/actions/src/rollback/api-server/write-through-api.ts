@@ -26,7 +26,8 @@ export async function writeThroughApi(
   const writer = new ApiWriter(requests, { ...context, api: served.api, orphans: request.orphans === true });
   const unwritten = await writer.writeAll();
 
-  // If an object did not get its old owners back, nothing is deleted: the garbage collector could remove it along with its current owner.
+  // If an object's old ownerReferences could not be restored, nothing is deleted. Deleting its current owner could make the garbage
+  // collector remove the object too.
   const endangered = unwritten.find(({ takesOwners }) => takesOwners === true);
   const withheld = withheldDeletions(steps, endangered);
   const deletions = endangered === undefined ? steps.filter(isObjectDeletion) : [];
