@@ -3,8 +3,8 @@ import type { MemberStart } from './member-start.ts';
 import { renderEnvironment } from './render.ts';
 
 /**
- * Returns the commands to run on the host of a member that rejoins. They move the old data aside and never delete it, because it may be the
- * last copy. The data directory itself stays in place, because it may be a mount point, and it already has the right owner for etcd.
+ * Returns the commands to run on the host of a member that rejoins. They move the old data aside instead of deleting it, because no other
+ * copy may exist. The data directory itself stays in place, because it may be a mount point, and it already has the right owner for etcd.
  */
 export function rejoinCommands(start: MemberStart, files: string | undefined): LocalizedText {
   const { name, dataDir } = start;

@@ -6,7 +6,7 @@ import type { MemberStart } from './member-start.ts';
 
 const CONFIG_PATH = '/etc/etcd/etcd.conf.yml';
 
-/** Returns etcd's flags in the order of kubeadm's manifests and most units. */
+/** Returns etcd's flags, in the order that kubeadm's manifests and most systemd units use. */
 export function etcdFlags(start: MemberStart): [name: string, value: string][] {
   const flags: [string, string | undefined][] = [
     ['name', start.name],
@@ -92,8 +92,8 @@ export function renderUnit(start: MemberStart): string {
 }
 
 /**
- * Escapes a value for a unit, in which `%` begins a specifier: `%H` is the name of the host (systemd.unit(5)). Environment files have no
- * specifiers.
+ * Escapes a value for a systemd unit. In a unit, `%` begins a specifier, such as `%H` for the hostname (systemd.unit(5)). Environment files
+ * have no specifiers.
  */
 function unitValue(text: string): string {
   return oneLine(text).replaceAll('%', '%%');

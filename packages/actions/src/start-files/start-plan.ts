@@ -6,7 +6,7 @@ import type { LearnedSettings } from './learn-settings.ts';
 import { fileName } from './member-file-name.ts';
 
 export interface StartOptions {
-  /** `m1=https://10.0.0.1:2379,...`; default: port 2379 of each member's first peer host. */
+  /** The client URLs, as `m1=https://10.0.0.1:2379,...`. The default is port 2379 on the host of each member's first peer URL. */
   clientUrls?: string | undefined;
   /** Paths of the certificates on the nodes; default: kubeadm's paths. */
   cacert?: string | undefined;

@@ -16,7 +16,8 @@ type SharedPage = Pick<
 > & { read: string };
 
 /**
- * Asks a restorer to plan an undelete, and to apply it if a confirmation is given. The restorer keeps writing even if this process exits.
+ * Asks the restorer service to plan an undelete, and to apply it if a confirmation is given. The service keeps writing even if this process
+ * exits.
  */
 export async function undeleteOverNats(
   request: UndeleteRequest,
@@ -56,9 +57,9 @@ interface Asking extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' |
 }
 
 /**
- * Sends an undelete or a rollback to the restorer service over NATS, and joins the pages of its answer. `write` is the confirmation of an
- * approved plan; without it, the restorer only plans. `fields` is the answer in the form of a local result, and `withObject` adds the
- * Kubernetes kind, namespace and name to an entry.
+ * Sends an undelete or a rollback to the restorer service over NATS, and joins the pages of its answer. `write` holds the token that
+ * confirms an approved plan. Without `write`, the service only plans. In the result, `fields` is the answer in the form of a local result,
+ * and `withObject` adds the Kubernetes kind, namespace and name to an entry.
  */
 export async function askRestorers<Page extends SharedPage>(
   endpoint: 'undelete' | 'rollback',
@@ -93,7 +94,7 @@ export async function askRestorers<Page extends SharedPage>(
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no plan" });
   }
   const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...own } = answer;
-  // Restorers of version 0.2 use the prefixes from the request, and do not return them.
+  // Version 0.2 of the restorer service uses the key prefixes from the request, and does not return them.
   const registryPrefixes = named ?? request.registryPrefix ?? [REGISTRY_PREFIX];
   // A response contains only the keys. The kind, namespace and name of each object are derived from its key.
   const withObject = <Entry extends { key: string }>(entry: Entry) => {

@@ -20,10 +20,12 @@ interface Context {
 }
 
 /**
- * Returns a hook that runs before each stage of writes (owners are written in an earlier stage than their dependents). If a CRD was
- * restored, the hook pauses once, before the dependents of its custom resources are written. Without the pause, Kubernetes' garbage
- * collector could delete a restored custom resource again. Until the collector watches the restored kind, it discovers such a resource only
- * through its dependents, and then finds the resource's owners in its cache of deleted uids.
+ * Returns a hook that runs before each stage of writes. Owners are written in an earlier stage than their dependents. If a CRD was
+ * restored, the hook pauses once, before the dependents of its custom resources are written.
+ *
+ * The pause gives Kubernetes' garbage collector time to start watching the restored kind. Until then, the collector discovers a restored
+ * custom resource only through its dependents. It then finds the resource's owners in its cache of deleted uids, and could delete the
+ * resource again.
  */
 export async function collectorPause(
   steps: readonly Step[],

@@ -18,13 +18,13 @@ export interface SeenRevision {
 interface Observing {
   store: Pick<TargetStore, 'read'>;
   signal: AbortSignal | undefined;
-  /** If no key was written after this revision, the time since it was seen counts as observation, which shortens the wait. */
+  /** A revision that was read earlier. If no key was written after it, the time since that read counts towards the observation period. */
   since?: SeenRevision;
 }
 
 /**
- * Observes the keys of the planned writes for a second, and returns the steps whose keys changed during that time. A client is actively
- * writing such a key, for example as a heartbeat, and would overwrite the restored value immediately.
+ * Watches the keys that are about to be written for one second, and returns the steps whose keys changed during that time. A client is
+ * actively writing those keys, for example as heartbeats, and would overwrite the restored values immediately.
  */
 export async function keysThatChange<Step extends GuardedKey>(
   steps: readonly Step[],

@@ -21,9 +21,10 @@ interface ChoosingContext extends ReadKeysContext {
 }
 
 /**
- * Chooses the revision that an undelete restores from, and reads the selected keys at that revision. Unless the request specifies a
- * revision, it is normally the revision before the newest deletion of these keys.
- * If there are only snapshots and no deltas, the deletion usually came after the last snapshot. So the snapshot's final state (`end`) is
+ * Chooses the revision that an undelete restores from, and reads the selected keys at that revision. If the request specifies no revision,
+ * the default is the revision before the newest deletion of these keys.
+ *
+ * If there are only snapshots and no deltas, the deletion usually came after the newest snapshot. So that snapshot's final state (`end`) is
  * used if it has keys that are missing from the cluster. Otherwise the history inside the snapshot is searched.
  * @throws EtcdOpsError the errors of `readSavedKeys`.
  */
@@ -45,9 +46,9 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
 }
 
 /**
- * Waits until the deletion is backed up. It is not backed up as long as the newest backup still has objects that are missing from the
- * cluster. An API server has no history, so without the wait an older deletion in the backups could be undone by mistake. A caller that
- * cannot wait gets the newest backup, which is enough to find the volumes at risk.
+ * Waits until the deletion is backed up, which is when the newest backup no longer has objects that are missing from the cluster. An API
+ * server has no history, so without the wait, a previous deletion in the backups could be undone by mistake. If the caller cannot wait, the
+ * newest backup is used. That is enough to find the volumes whose disks are about to be erased.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
 async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
@@ -89,7 +90,7 @@ async function readNewestState(request: UndeleteRequest, context: ChoosingContex
   }
 }
 
-/** Returns the keys that the user asked for, without those that were added to the selection, such as the objects' Namespace. */
+/** Returns the keys that the user asked for. Keys that were added automatically, such as the objects' Namespace, are omitted. */
 function askedKeys({ keys }: SavedKeys, { namespace, kind, objectName, selector }: UndeleteRequest): DecodedKey[] {
   const isNarrowed = namespace !== undefined && (kind ?? objectName ?? selector) !== undefined;
   return keys.filter(({ role, location }) => role === undefined && !(isNarrowed && location?.kind === 'Namespace'));
@@ -97,7 +98,7 @@ function askedKeys({ keys }: SavedKeys, { namespace, kind, objectName, selector 
 
 /**
  * Returns whether the newest backup has selected keys that were since deleted from the cluster. A key that was created again still counts
- * as deleted, so that a second run chooses the same point in time as the first.
+ * as deleted, so that repeating the command chooses the same point in time.
  */
 async function predatesLoss(
   end: SavedKeys,
@@ -115,7 +116,7 @@ async function predatesLoss(
   );
 }
 
-/** Returns the selected keys without those that are removed automatically. Returns none if their namespace was already being deleted. */
+/** Returns the selected keys, except keys that are deleted automatically. Returns no keys if their namespace was already being deleted. */
 async function lastingKeys(end: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
   const lasting: DecodedKey[] = [];
   for (const one of askedKeys(end, request)) {

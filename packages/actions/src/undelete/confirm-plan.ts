@@ -6,16 +6,16 @@ import type { EtcdPlan } from './etcd-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
 /**
- * The length of the hash in a confirmation. A confirmation has 64 hex digits: the hash, followed by the cluster's revision when the plan
- * was made.
+ * The length of the hash in the token that confirms a plan. The token has 64 hex digits: the hash, followed by the cluster's revision at
+ * the time of planning.
  */
 const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
 /**
- * Returns the token that a client sends back to approve exactly this plan. The token hashes the backed-up keys, but not the live values
- * that they overwrite, because one key that is renewed every few seconds would invalidate every plan. Instead, the token includes the
- * cluster's revision, which shows which keys have changed since.
+ * Returns the token that a client sends back to approve exactly this plan. The token contains a hash of the backed-up keys. The live values
+ * are not hashed, because one key that is renewed every few seconds would invalidate every plan. Instead, the token includes the cluster's
+ * revision, which shows which keys have changed since.
  */
 export function confirmationOf(
   { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,
@@ -58,8 +58,8 @@ export async function stepsOfBusyKeys<Step extends GuardedKey>(
 }
 
 /**
- * Returns the plan without keys that changed while the user was reading it, such as leader leases.
- * @throws EtcdOpsError UNDELETE_INCOMPLETE when it differs from the approved plan in any other way.
+ * Removes from an undelete plan the keys that changed while the user was reviewing it, such as leader leases.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE if the plan differs from the approved plan in any other way.
  */
 export async function withoutBusyKeys(plan: EtcdPlan, confirmation: string, cluster: TargetCluster): Promise<EtcdPlan> {
   const changed = new Set(await stepsOfBusyKeys(plan, confirmation, cluster));
@@ -87,8 +87,8 @@ export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): Etcd
 }
 
 /**
- * Returns whether an error means that nothing was written because the approved plan is out of date. Restorers of version 0.3 indicate this
- * only by the error code.
+ * Returns whether an error means that nothing was written because the approved plan is out of date. Version 0.3 of the restorer service
+ * indicates this only by the error code.
  */
 export function isPlanOutdated(error: unknown): error is EtcdOpsError {
   if (isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) return true;

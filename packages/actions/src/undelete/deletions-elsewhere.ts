@@ -7,8 +7,8 @@ import type { UndeleteRequest } from './undelete-request.ts';
 
 /**
  * Handles an etcd that several Kubernetes API servers share, each below its own key prefix (registry). If a selected namespace was deleted
- * below another prefix but not below `/registry`, the user probably means the API server with the other prefix. Such namespaces are added
- * to `otherRegistries` as `deleted`. Only deletions after the revision being restored count.
+ * below another prefix but not below `/registry`, the user probably means the API server with the other prefix. The namespace is then
+ * listed as `deleted` in `otherRegistries`. Deletions before the revision that is being restored are ignored.
  */
 export async function withDeletionsElsewhere(
   saved: SavedKeys,
@@ -20,7 +20,7 @@ export async function withDeletionsElsewhere(
   const keyOf = (prefix: string, name: string): string => `${prefix}/namespaces/${name}`;
   const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
   const keys = prefixes.flatMap((prefix) => namespaces.map((name) => keyOf(prefix, name)));
-  /** Maps each namespace that was deleted to whether the deletion is still its last change. */
+  /** Maps each deleted namespace to whether it is still gone, that is, whether it has not been written since. */
   const isGone = new Map<string, boolean>();
   const wanted = new Set(keys);
   // Errors are ignored, because an etcd user may be limited to the keys of one API server, and this hint must not block an undelete there.

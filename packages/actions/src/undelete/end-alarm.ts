@@ -19,9 +19,9 @@ const PARTIAL = [
 ] as const;
 
 /**
- * Resolves the mass-deletion alarm after an undelete has restored a whole group of related deletions (an `accident`), by writing a record
- * to the repository. The daemon that raised the alarm does not need the record, because it detects that the keys are back. But after a
- * failover, the new active daemon needs it. Errors are ignored, because the user may have read-only access to the store.
+ * Resolves the mass-deletion alarm after an undelete has restored a whole group of related deletions (an `accident`). It does so by writing
+ * a record to the repository. The daemon that raised the alarm notices by itself that the keys are back. The record is for another daemon
+ * that takes over after a failover. Errors are ignored, because the user may have read-only access to the store.
  */
 export async function endAlarm(
   { request, result }: { request: UndeleteRequest; result: UndeleteResult },

@@ -5,16 +5,16 @@ import { explainByUnstored, unstoredWarnings } from '../moment/unstored-changes.
 import type { UndeleteBackups } from './undelete-backups.ts';
 
 /**
- * The timeout of a flush (a request to upload the backlog). It is short, because Kubernetes may be about to erase volumes that the undelete
- * must protect. A step that requires newer backups waits for them separately.
+ * How long to wait for the daemon to upload its captured changes. The wait is short, because Kubernetes may be about to erase volumes that
+ * the undelete must protect. A step that requires newer backups waits for them separately.
  */
 const FLUSH_MS_MAX = 3_000;
 
 /**
- * Wraps the backups so that the daemon uploads its backlog (a flush) before they are first read, and again before each wait for newer
- * backups.
- * @param warn Receives a warning about the changes that are missing from the backups, if the first flush fails or if the backups are
- * searched.
+ * Wraps the backups so that the daemon is asked to upload its captured changes. This happens before the backups are first read, and again
+ * before each wait for newer backups.
+ * @param warn Receives a warning about the changes that are missing from the backups. It is called if the initial upload fails, or if the
+ * backups are searched.
  */
 export function flushedBackups(
   backups: UndeleteBackups,

@@ -5,7 +5,7 @@ import type { SearchContext } from './search-deletions.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 
 interface ChangeReader {
-  /** The keys, as latin1 text. `onChange` is also called for other keys that sort between them. */
+  /** The keys whose changes are read, as latin1 text. `onChange` is also called for other keys that sort between them. */
   keys: readonly string[];
   /** Called for each change. It may also be called for changes before the revision at which the keys were read. */
   onChange: Parameters<HistorySegment['changes']>[1];

@@ -3,8 +3,8 @@ import { isDataLost } from '@etcd-ops/undo/undelete';
 import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
 /**
- * The reasons for leaving a key out that do not make it count as missing. Such keys already exist, are recreated by controllers, or were
- * excluded by the request.
+ * If a key is skipped for one of these reasons, the undelete still counts as complete. These keys already exist, are recreated by
+ * controllers, or were excluded by the request.
  */
 const HARMLESS = new Set([
   'changed',
@@ -82,7 +82,7 @@ export function undoFailure(
 /** The part of a result about terminating namespaces. `heldNamespaces` lists the objects whose finalizers block them. */
 export type Awaiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'registryPrefixes'>;
 
-/** Returns the error for namespaces that are still being deleted. It names the first object that blocks such a deletion. */
+/** Returns the error for namespaces that are still being deleted. It names one object that blocks a namespace's deletion. */
 export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOpsError | undefined {
   const { terminating, skipsTerminating, heldNamespaces = [] } = result;
   if (terminating === undefined) return undefined;

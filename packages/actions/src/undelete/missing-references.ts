@@ -31,7 +31,7 @@ export async function missingReferences(
     if (object === undefined || value === undefined || !mayHaveReferences(object)) continue;
     const { stored } = openValue(key, value, encryption);
     for (const one of 'object' in stored ? referencesOf(object, stored.object) : []) {
-      // The report names a workload rather than its ReplicaSet, if both have the reference.
+      // If both a workload and its ReplicaSet have the missing reference, the report names the workload.
       if (!one.isOptional && (object.kind !== 'ReplicaSet' || !neededBy.has(one.key))) neededBy.set(one.key, key);
     }
   }

@@ -2,15 +2,15 @@ import type { ListedDeletionFacts } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ACCIDENT_GAP_MS, partOfAccidentId } from '@etcd-ops/undo/deletions';
 
-/** Assumed maximum duration of a deletion that spans several revisions. The list of deletions has only their start times. */
+/** The assumed maximum duration of a deletion that spans several revisions. It is needed because the list of deletions has no end times. */
 const SERIES_MS_MAX = 600_000;
 
 type Listed = Pick<ListedDeletionFacts, 'id' | 'time' | 'revision' | 'lastRevision'>;
 
 /**
- * Converts the id of an `accident` (a group of deletions that are close in time) after a restorer of version 0.3 has rejected it. Version
- * 0.3 supports only single deletions. If the group has just one deletion, this returns that deletion's id. `list` fetches the recent
- * deletions.
+ * Provides a fallback for version 0.3 of the restorer service, which supports only single deletions. That version rejects the id of an
+ * `accident`, which is a group of deletions in quick succession. If the group has just one deletion, this returns that deletion's id.
+ * `list` fetches the recent deletions.
  * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with the command to run, if the group may have further deletions.
  */
 export async function idForOlderRestorer(
@@ -19,7 +19,7 @@ export async function idForOlderRestorer(
   list: () => Promise<readonly Listed[]>,
 ): Promise<string> {
   const part = partOfAccidentId(id.trim().toLowerCase());
-  // Recognise version 0.3 by the end of its error's remedy. In later versions, the remedy continues after these words.
+  // Recognise version 0.3 by the words with which the advice in its error ends. In later versions, the advice continues after these words.
   const isOlder = isEtcdOpsError(refusal, 'USAGE') && refusal.remedy.endsWith('They look like 48213-a3f9.');
   if (part === undefined || !isOlder) throw refusal;
   const deletions = await list();

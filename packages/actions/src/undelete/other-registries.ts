@@ -11,8 +11,8 @@ import type { UndeleteResult } from './undelete-result.ts';
 type Others = { otherRegistries?: UndeleteResult['otherRegistries'] | undefined };
 
 /**
- * Returns the key prefixes of other API servers that share this etcd. A selection below the default prefix does not cover their objects.
- * Such an API server may be newer than the backup, so the running cluster is queried too.
+ * Returns the key prefixes of other API servers that share this etcd. A selection below the default prefix does not cover their objects. An
+ * API server may have been added after the backup, so the running cluster is queried too.
  */
 export async function registriesBeside(
   request: UndeleteRequest,

@@ -20,7 +20,7 @@ import type { EtcdPlan } from './etcd-plan.ts';
 import { describeVolumes } from './volumes/describe-volumes.ts';
 
 interface PlanContext {
-  /** The live cluster. For a plan that is only shown, a later backup may be used instead. */
+  /** The live cluster to compare with. If the undelete is only previewed, a later backup may be used instead. */
   cluster: TargetCluster | { store: ReadableStore };
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;

@@ -7,8 +7,8 @@ import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 
 /**
- * How long no written object may disappear before the result counts as stable. Kubernetes' garbage collector and namespace controller may
- * delete restored objects again.
+ * The result counts as stable once no written object has disappeared for this long. The wait is needed because Kubernetes' garbage
+ * collector and namespace controller may delete restored objects again.
  */
 const SETTLED_MS = 3_000;
 const SETTLE_MS_MAX = 15_000;

@@ -5,9 +5,9 @@ import type { SearchContext } from './search-deletions.ts';
 import { namesEach, type UndeleteRequest } from './undelete-request.ts';
 
 /**
- * Sets `ending` on backed-up Jobs, pods and volumes, which says what happened to each between its backed-up version and its deletion. For
- * example, a Job finished and must not run again, or a provisioner erased the disk. Only the history shows this. The history is read only
- * if such an object is missing from the cluster, or was recreated.
+ * Sets the field `ending` on backed-up Jobs, pods and volumes. The field says what happened to the object between its backed-up version and
+ * its deletion. For example, a Job finished and must not run again, or a provisioner erased the disk. This can be learned only from the
+ * history. The history is read if one of these objects is missing from the cluster, or was recreated.
  */
 export async function withEndings(
   saved: SavedKeys,

@@ -70,13 +70,13 @@ export interface SavedKeys {
 export interface ReadKeysContext extends SearchContext {
   /** True if the keys are printed as manifests, or restored under other names. */
   isCopy?: boolean | undefined;
-  /** The memory budget that all plans share, in a process that also serves other requests. */
+  /** The memory budget that is shared by all plans in progress. It is set in a process that also serves other requests. */
   memory?: { take: (bytes: number) => void } | undefined;
 }
 
 /**
- * Reads the selected keys at the point in time that a request specifies. Without one, each key is read as it was before its newest
- * deletion.
+ * Reads the selected keys at the point in time that a request specifies. If the request specifies none, each key is read as it was before
+ * its newest deletion.
  * @throws EtcdOpsError the errors of `searchDeletions`, and of opening a backed-up state.
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
@@ -115,8 +115,8 @@ type DeletedKeys = SavedKeys & { located: readonly LocatedDeletion[] };
 const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
 
 /**
- * Merges the keys of several deletions. A key that several deletions removed is taken from the newest of them.
- * @throws EtcdOpsError USAGE if the objects belong to different API servers, which one plan cannot distinguish.
+ * Merges the keys of several deletions. If a key was deleted more than once, its value from before the newest deletion is used.
+ * @throws EtcdOpsError USAGE if the objects belong to different API servers, because one undelete cannot tell their objects apart.
  */
 function joined(parts: readonly DeletedKeys[]): DeletedKeys {
   const order = ({ moment: { facts } }: SavedKeys): [number, number] => [facts.timeline ?? 0, facts.revision];
@@ -379,7 +379,7 @@ class DeletedKeysReader {
     await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
-  /** Adds the referenced objects that were deleted in the same group of related deletions. */
+  /** Adds the objects that the selected objects refer to, if they were removed in the same group of related deletions. */
   async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
     const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
     while (began.size > 0) {
@@ -486,7 +486,7 @@ function withRole(one: DecodedKey, role: DecodedKey['role']): DecodedKey {
   return role === undefined ? one : { ...one, role };
 }
 
-/** Narrows the selection to one range per selected key, so that the live cluster sends no other values. */
+/** Narrows the selection to one range per selected key, so that the live cluster does not send the values of other keys. */
 async function narrowToSelectedKeys(moment: Moment, selection: RangeSelection): Promise<RangeSelection> {
   const ranges: RangeSelection['ranges'][number][] = [];
   for (const range of selection.ranges) {
@@ -501,7 +501,10 @@ function rangeOfKey(key: Buffer): { from: Buffer; to: Buffer } {
   return { from: key, to: keyAfter(key) };
 }
 
-/** Returns the leases of the keys. Those of Kubernetes events are left out unless the request restores generated objects. */
+/**
+ * Returns the leases of the keys. The leases of Kubernetes events are omitted, unless the request also restores objects that controllers
+ * generate.
+ */
 function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bigint> {
   const leased = keys.filter(
     ({ lease, location }) => lease !== 0n && (location?.kind !== 'Event' || wantsGenerated(request)),
@@ -510,8 +513,8 @@ function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bi
 }
 
 /**
- * Looks up the missing lease TTLs. The lease records in the backups take precedence over the leases in the opened state. A cached state may
- * have the leases of a later revision, in which an id may belong to a different lease.
+ * Looks up the missing lease TTLs. The lease records in the backups take precedence over the leases in the opened database. The reason is
+ * that a cached database may have the leases of a later revision, at which an id may belong to a different lease.
  */
 async function addTtls(
   ttls: Map<bigint, number>,

@@ -106,7 +106,7 @@ async function searchOnce(
   const everHeld = repositorySource(() => Promise.resolve(repository), { timeline, signal });
   const selected = await resolveSearchSelection(request, () => history.registries(), {
     sources: { moments: [latest], history: everHeld },
-    // A deleted object is matched by the last labels that it had.
+    // A deleted object is matched by the labels that it had when it was deleted.
     labels: { sources: [everHeld], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };
@@ -133,7 +133,7 @@ async function searchOnce(
 }
 
 /**
- * Resolves the selection of a request, below the registry prefixes that the request specifies or that are found in the data.
+ * Resolves the selection of a request. The Kubernetes key prefixes come from the request, or are found in the data.
  * @throws EtcdOpsError USAGE unless the request uses exactly one kind of selection.
  */
 export async function resolveSearchSelection(
@@ -191,7 +191,7 @@ async function withSuggestion(
   }
 }
 
-/** Returns a key of the newest backup that is missing from the cluster, ignoring keys that are removed automatically. */
+/** Returns a key that is in the newest backup but missing from the cluster. Keys that are deleted automatically are ignored. */
 async function firstMissing(
   { history, selected, scope }: FoundDeletions,
   { backups, cluster }: { backups: UndeleteBackups; cluster: TargetCluster },

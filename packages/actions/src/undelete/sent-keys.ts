@@ -3,7 +3,7 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { decodeKey, type DecodedKey } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from './read-saved-keys.ts';
 
-/** Maximum size of the keys and values that are sent. A restorer needs three times this much memory while it encodes them. */
+/** The maximum total size of the keys and values that are sent. The restorer service needs three times this much memory to encode them. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;
 
 /** The backed-up keys as JSON, in ascending order. Keys and values are in base64, and lease ids are decimal strings. */
@@ -19,7 +19,7 @@ export interface SentKeys {
   }[];
   /** Maps each lease to its TTL, if a backup has recorded it. */
   ttlSeconds: Record<string, number | undefined>;
-  /** Restorers of version 0.2 do not send the following fields. */
+  /** Version 0.2 of the restorer service does not send the following fields. */
   registryPrefixes?: readonly string[];
   clusterIds?: readonly string[];
   time?: SavedKeys['time'];

@@ -31,7 +31,7 @@ export class TargetCluster implements Disposable {
 
   /**
    * Returns a view of the live keys at a revision, with the same interface as a backed-up state.
-   * @param timeline The timeline in the backups that the cluster continues.
+   * @param timeline The number of the history in the backups that the live cluster is continuing.
    */
   async moment(revision: number, timeline: number): Promise<Moment> {
     this.#client ??= await openEtcd3(this.#access);
@@ -42,7 +42,7 @@ export class TargetCluster implements Disposable {
 
   /**
    * Reads the cluster's own history with a watch. The watch covers all keys, so that it gets an event for every revision and can detect
-   * when it has reached the last one.
+   * when it has reached the revision `to`.
    * @returns undefined if that history is compacted or too long, or if the user may not read all keys.
    */
   async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {

@@ -8,7 +8,7 @@ import type { BackupRepository, ReadPoint } from '../reads/read-context.ts';
 export interface UndeleteBackups {
   /** True if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
-  /** Asks the daemon or fleet, if one is known, to upload its backlog. */
+  /** Asks the daemon or fleet, if one is known, to upload the changes that it has captured but not yet uploaded. */
   flush?(): Promise<unknown>;
   /** Opens a read-only view of the keys at a point in time, which is given by a revision or a time, for example. */
   open(point: ReadPoint): Promise<Moment>;
@@ -21,8 +21,8 @@ export interface UndeleteBackups {
 }
 
 /**
- * Returns the ids of the clusters to which the backups of a timeline may be written without a further confirmation. One is the cluster that
- * the backups were taken from. The other is the cluster that is currently being backed up. Their ids differ after a restore. The list is
+ * Returns the ids of the clusters to which backed-up keys may be written without a further confirmation. One is the cluster that the
+ * backups were taken from. The other is the cluster that is currently being backed up. The two ids differ after a restore. The list is
  * empty if the backups record no id.
  */
 export function clusterIdsOf({ inventory, isImitated }: BackupRepository, timeline: number | undefined): string[] {

@@ -57,7 +57,10 @@ export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean 
   return (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
 }
 
-/** Returns those of the given fields that are set. Switches that are off are omitted, because older restorers reject unknown fields. */
+/**
+ * Returns those of the given fields that are set. False booleans are omitted, because earlier releases of the restorer service reject
+ * unknown fields.
+ */
 export function requestFields(source: object, names = Object.keys(source)): UndeleteRequest {
   const fields = names.map((name) => [name, (source as Record<string, unknown>)[name]] as const);
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined && value !== false));

@@ -11,8 +11,8 @@ export const objectShape = {
 const { returns, leftOut, changedMeanwhile: _, ...rest } = undeleteReportShape;
 
 /**
- * The result of an undelete: its plan and, after writing, its outcome. It extends the restorer's NATS response with the kind, namespace and
- * name of each object.
+ * The result of an undelete: the planned changes and, after writing, the outcome. It adds each object's kind, namespace and name to the
+ * restorer service's NATS response.
  */
 export const undeleteResultSchema = z.object({
   revision: z.int().describe('the revision that the keys are restored from; the newest one if there are several'),
@@ -39,7 +39,7 @@ export type UndeleteProgress =
   | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
   /** Terminating pods still use claims that are going to be restored. */
   | { phase: 'await-claims'; keys: number }
-  /** A rollback has pinned the current state. It writes nothing before this phase. */
+  /** A rollback has protected (pinned) the backup of the current state, so that it can be undone. It writes nothing before this phase. */
   | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }
   /** The undelete waits until Kubernetes' garbage collector has discovered a restored kind. */
   | { phase: 'await-collector' }

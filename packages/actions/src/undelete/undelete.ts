@@ -26,7 +26,7 @@ import { assertWritable, writeToEtcd } from './write-to-etcd.ts';
 export type UndeleteTarget =
   | { kind: 'etcd'; cluster: TargetCluster }
   | { kind: 'api-server'; api: ObjectApi }
-  /** A later backup is used in place of an unreachable cluster. Such a plan can only be shown, not applied. */
+  /** The keys are compared with a later backup, because the cluster is unreachable. The resulting plan can be shown, but not applied. */
   | { kind: 'backup'; moment: Moment };
 
 interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext, 'encryption' | 'memory'> {
@@ -93,8 +93,8 @@ async function planInProcess(request: UndeleteRequest, context: LocalContext): P
 }
 
 /**
- * Refreshes a plan. The backups are read again only once a terminating namespace is gone. A Job in that namespace may have finished before
- * it was deleted, which only the newer backups show.
+ * Plans the undelete again. Normally the backups are not read again. The exception is when a terminating namespace has disappeared. A Job
+ * in that namespace may have finished before it was deleted, and only the newer backups show that.
  */
 async function compareAgain(
   earlier: UndeleteResult,
@@ -134,9 +134,9 @@ function volumesOf({ target, ...context }: LocalContext): VolumeAccess {
 }
 
 /**
- * Returns whether a plan must be made again after its wait for a terminating namespace. That is so if the plan would undo a deletion from
- * before the namespace's deletion. The selected objects still existed when that plan was made, so their newest deletion is found only by a
- * new search.
+ * Returns whether an undelete must be planned again after it has waited for a terminating namespace. That is so if the plan would undo a
+ * deletion that happened before the namespace was deleted. The selected objects still existed at the time of planning, so a new search is
+ * needed to find their newest deletion.
  */
 function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
   const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));

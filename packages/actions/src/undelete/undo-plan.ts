@@ -25,8 +25,8 @@ export interface UndoPlan<Request, Result> extends ApprovedRequest<Request> {
 /** A plan that this process has made, and whose values it still has in memory. */
 export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
   /**
-   * Returns the plan without keys that changed while the user was reading it, such as leader leases.
-   * @throws EtcdOpsError when it differs from the approved plan in any other way.
+   * Removes from the plan the keys that changed while the user was reviewing it, such as leader leases.
+   * @throws EtcdOpsError if the plan differs from the approved plan in any other way.
    */
   asApproved: (confirmation: string) => Promise<HeldPlan<Request, Result>>;
   /** Makes the plan again, against the current state of the cluster. */
@@ -64,7 +64,7 @@ export interface UndoSteps<Request, Result, Local> {
   /** Compares the backups with the cluster in this process. */
   plan: (request: Request, context: Local) => Promise<HeldPlan<Request, Result>>;
   volumes: (context: Local) => VolumeAccess;
-  /** Asks a restorer to plan the request and, if there is a confirmation, to apply it. */
+  /** Asks the restorer service to plan the request and, if there is a confirmation, to apply it. */
   askRestorers: (
     request: Request,
     context: RemoteUndoContext<Result>,

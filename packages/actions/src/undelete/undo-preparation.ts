@@ -7,8 +7,8 @@ import { isRemote, type UndoSequence } from './undo-sequence.ts';
 /** Claims and namespaces that are being deleted are checked this often. */
 const POLL_MS = 2_000;
 /**
- * A namespace that has been terminating for this long counts as stuck, and no longer delays the others. Pods have 30 seconds to stop by
- * default, so most namespaces are gone by then.
+ * A namespace that has been terminating for this long counts as stuck, and no longer delays writes to other namespaces. Pods have 30
+ * seconds to stop by default, so most namespaces are gone by then.
  */
 const STUCK_AFTER_MS = 60_000;
 /**
@@ -34,9 +34,9 @@ export interface VolumeDialog<Result> {
 }
 
 /**
- * Prepares an undelete or a rollback, planning again until it can be written. Kubernetes would delete what is written into a terminating
- * namespace, so the plan must wait. A volume's disk could be erased during the wait, so the reclaim policy of each volume at risk is first
- * set to Retain.
+ * Prepares an undelete or a rollback, and repeats the planning until the keys can be written. Writes must wait for terminating namespaces,
+ * because Kubernetes would delete anything that is written into them. A volume's disk could be erased during that wait, so the reclaim
+ * policy of each volume at risk is first set to Retain.
  */
 export class UndoPreparation<
   Request extends UndoRequest,
@@ -79,8 +79,8 @@ export class UndoPreparation<
   }
 
   /**
-   * Makes the plan on a restorer service. The restorer cannot be paused, so the volumes are protected in parallel while the restorer waits
-   * for the backups.
+   * Has the restorer service make the plan. That service may wait for the backups, and cannot be paused. The volumes are therefore
+   * protected in parallel with its wait.
    */
   async #planOnRestorer(request: Request): Promise<UndoPlan<Request, Result>> {
     let keeping: Promise<boolean> | undefined;
@@ -130,8 +130,8 @@ export class UndoPreparation<
     const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
     if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) return false;
     this.#announce({ phase: 'await-namespaces', namespaces: terminating });
-    // Report progress only for a new finalizer or for the first status message. The blocking objects themselves keep changing while a
-    // namespace is emptied.
+    // Report progress only when a new finalizer or the first status message appears. The list of blocking objects is not used, because it
+    // keeps changing while a namespace is emptied.
     const causes = heldNamespaces.flatMap(({ holders, message }) => [
       ...holders.flatMap(({ finalizers }) => finalizers),
       ...(message === undefined ? [] : ['message']),

@@ -27,9 +27,9 @@ export interface BootedRestore extends AsyncDisposable {
 }
 
 /**
- * Restores a plan and starts a temporary etcd for users to inspect. The restored leases do not expire, so no keys are deleted and etcd
- * stays at the planned revision.
- * @throws EtcdOpsError BINARY_MISSING when that etcd does not serve, and what a restore throws.
+ * Restores the planned backups, and starts a temporary etcd for users to inspect. The restored leases do not expire, so no keys are deleted
+ * and etcd stays at the restored revision.
+ * @throws EtcdOpsError BINARY_MISSING if the temporary etcd does not serve requests; the errors of a restore.
  */
 export async function bootRestore(planned: PlannedRestore, options: BootOptions): Promise<BootedRestore> {
   const { etcds, directory, tls, signal, onProgress } = options;

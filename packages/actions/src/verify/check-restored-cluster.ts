@@ -6,7 +6,10 @@ export interface RestoredCluster {
   /** The revision at which the restored cluster starts. */
   revision: number;
   members: number;
-  /** The peer URLs of the restored members. If no member has one of them, the endpoints lead to another cluster, and nothing is written. */
+  /**
+   * The peer URLs of the restored members. If no running member has one of these URLs, the check has reached the wrong cluster, and writes
+   * nothing.
+   */
   peerUrls?: readonly string[];
   /** Whether the check may pass without the members that cannot be reached from this host. */
   acceptsUnreached: boolean;
@@ -29,7 +32,7 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
   const { signal } = expected;
   await using cluster = await EtcdCluster.connect(access, { signal });
   const { headRevision } = await cluster.chooseForSnapshot({ signal });
-  // The head may be above the restored revision, if leases have expired or clients have written.
+  // The current revision may be higher than the restored revision, if leases have expired or clients have written.
   if (headRevision < expected.revision) {
     const why = `The etcd at ${access.endpoints.join(', ')} serves revision ${headRevision} instead of ${expected.revision}: it did not start from the restored data.`;
     return { state: 'wrong', why };

@@ -12,7 +12,7 @@ const INDEX_BYTES_PER_KEY = 300;
  */
 function readMemory(): { hostBytes: number; containerBytes: number } {
   const limit = containerMemoryLimit() ?? Infinity;
-  // Outside Linux, the system reports only unused memory, which its caches keep near zero.
+  // On systems other than Linux, only completely unused memory is reported. File caches keep that number near zero.
   return {
     hostBytes: process.platform === 'linux' ? freemem() : totalmem(),
     containerBytes: limit - process.memoryUsage.rss(),
@@ -25,7 +25,7 @@ export function memoryObstacle(
   { hostBytes, containerBytes } = readMemory(),
 ): string | undefined {
   const needed = EMPTY_ETCD_BYTES + plainBytes + keys * INDEX_BYTES_PER_KEY;
-  // Linux counts the mapped database of the host's own member as available, but that member needs it.
+  // Linux counts the memory-mapped database of the host's own etcd as available memory, but that etcd needs it.
   const spare = Math.max(0, Math.min(hostBytes - plainBytes, containerBytes));
   if (needed <= spare) return undefined;
   return `no test etcd was started, because it needs about ${Math.ceil(needed / MB)} MB of memory and only ${Math.floor(spare / MB)} MB is available`;

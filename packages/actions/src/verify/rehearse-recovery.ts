@@ -22,7 +22,7 @@ import { memoryObstacle } from './memory-obstacle.ts';
 import { runCheck, type Check } from './run-check.ts';
 import { reserveAddress, spawnScratchEtcd } from './scratch-etcd.ts';
 
-/** The timeout for etcd's start. etcd reads all rows before it serves, which takes minutes for the largest databases on slow disks. */
+/** The timeout for etcd's start. etcd reads its whole database first, which takes minutes for the largest databases on slow disks. */
 const BOOT_MS_MAX = 30 * 60_000;
 /** Interval between attempts to read; also the precision of the measured time. */
 const POLL_MS = 25;
@@ -65,7 +65,7 @@ async function rehearse(
   const address = await reserveAddress(scratch.path, { isOpen });
   const access = { ...address.access, requestTimeoutMs: REQUEST_TIMEOUT_MS };
   const dataDir = join(scratch.path, 'restored');
-  // Later full snapshots are hidden, so that the restore uses the planned one.
+  // Full snapshots after the planned one are hidden from the restore, so that it does not choose one of them instead.
   const timelines = inventory.timelines.map((one) => ({
     ...one,
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
@@ -102,8 +102,8 @@ async function rehearse(
 }
 
 /**
- * Returns the quota for the test etcd, or -1 for no quota. If the cluster's quota is unknown and the database exceeds etcd's default, the
- * cluster must have had a larger quota, so none is applied.
+ * Returns the quota for the test etcd, or -1 for no quota. No quota is applied if the cluster's quota is unknown and the database exceeds
+ * etcd's default quota, because the cluster must then have had a larger one.
  */
 function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcome): number {
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;
@@ -138,7 +138,7 @@ export async function awaitRead(
   }
 }
 
-/** Writes a key, reads it, and deletes it again so that a check finds only the restored keys. */
+/** Writes a key, reads it, and deletes it again, so that the operator's check command sees only the restored keys. */
 export async function writeKey(
   access: EtcdAccess,
   elapsedMs: () => number,

@@ -15,7 +15,7 @@ export interface Check {
   timeoutMs?: number | undefined;
 }
 
-/** Time for the last output of a check to arrive. */
+/** How long to wait for the remaining output after a check command has exited. */
 const OUTPUT_GRACE_MS = 2_000;
 
 /**

@@ -3,8 +3,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 
 /**
  * Returns advice on how to get an etcd binary on a host that has none. With kubeadm, the binary in the etcd container is accessible through
- * /proc. k3s has no such binary. A container's binary is suggested but never run automatically, because the user must decide whether to run
- * it outside the container.
+ * /proc. k3s has no separate etcd binary. A container's binary is suggested but never run automatically, because the user must decide
+ * whether to run it outside the container.
  */
 export function waysToEtcd(proc = '/proc'): LocalizedText {
   const otherwise = {

@@ -13,8 +13,8 @@ export interface DescribedChanges {
 
 /**
  * Describes the backup objects that another program has deleted or replaced in a versioned bucket, and explains how to read their old
- * versions. `whole` is the repository's last state before the first such change. `newest` is a later state that reaches a higher revision,
- * if there is one. Returns undefined without such changes.
+ * versions. Returns undefined if there are none. `whole` is the repository as it was just before the earliest deletion or replacement.
+ * `newest` is a later state of the repository that reaches a higher revision, if there is one.
  */
 export function describeChanges({ changes, whole, newest }: ForeignChanges): DescribedChanges | undefined {
   const [first] = changes;

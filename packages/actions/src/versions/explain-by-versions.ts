@@ -20,7 +20,9 @@ const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
   'SNAPSHOT_HASH_MISMATCH',
 ]);
 
-/** Returns whether a bucket's old object versions may explain this error, and the error has no such explanation yet. */
+/**
+ * Returns whether deleted or replaced objects in a versioned bucket may explain this error. It is false if the error already mentions them.
+ */
 export function mayBeExplainedByVersions(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && MISSING_OR_DAMAGED.has(error.code) && error.facts['versions'] === undefined;
 }

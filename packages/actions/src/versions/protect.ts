@@ -55,10 +55,10 @@ export interface Protected {
 }
 
 /**
- * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. It finds the
- * locks that expire too early. It normally only reads. If the bucket does not report its default lock period, one hold record is written,
- * and the period is taken from that object's lock.
- * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
+ * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. Planning
+ * finds the locks that expire too early, and normally writes nothing. The exception is a bucket that does not report its default lock
+ * period. One small object (a hold record) is then written, and the period is taken from its lock.
+ * @throws EtcdOpsError USAGE, NO_BACKUP; the errors of planning the restore, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
   const { cluster, untilMs, mode } = protectRequestSchema.parse(request);

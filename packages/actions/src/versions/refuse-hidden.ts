@@ -41,15 +41,16 @@ const OTHER_TIME = {
 };
 
 /**
- * Decides from `cluster.json` whether a repository ever existed. This fallback is needed because bucket policies that were written for
- * earlier releases of etcd-ops do not allow listing object versions.
+ * Decides from `cluster.json` whether a repository ever existed. This is the fallback if object versions cannot be listed. Bucket policies
+ * that were written for earlier releases of etcd-ops do not allow that listing.
  */
 async function withoutListing(
   { store, cluster }: VersionsContext,
   { error, versioning }: Extract<VersionsView, { kind: 'unreadable' }>,
 ): Promise<LocalizedText[]> {
   const record = clusterRecordKey(cluster);
-  // If the store cannot report delete markers, the record counts as hidden in any bucket that is known to be versioned.
+  // If the store cannot report delete markers, `cluster.json` is assumed to be hidden behind one whenever the bucket is known to be
+  // versioned.
   const isHidden = async (): Promise<boolean> => (await store.versions?.isHidden(record)) ?? versioning !== undefined;
   const isNew = error.code === 'STORE_DENIED' && (await store.stat(record)) === undefined && !(await isHidden());
   if (isNew) {

@@ -8,8 +8,8 @@ import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
  */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
 /**
- * Options that have no effect on a plan for an API server. The caller has already chosen the API server, which may belong to any cluster,
- * and which assigns leases, versions and addresses itself.
+ * Options that have no effect when writing through an API server. The caller has already chosen the API server, and it need not belong to
+ * the backed-up cluster. The API server also assigns leases, versions and addresses itself.
  */
 export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 

@@ -76,8 +76,8 @@ export interface PlannedObjects {
 }
 
 /**
- * The result of comparing a backed-up object with the live object: `present` if no write is needed, a reason to leave it out, or its
- * replacement.
+ * The result of comparing a backed-up object with the live object. It is `present` if no write is needed. Otherwise it is a reason to leave
+ * the object out, or the manifest that replaces the live object.
  */
 export type ServedComparison =
   | 'present'
@@ -156,8 +156,8 @@ class ApiPlanner {
         location,
         plain: decrypted?.plain ?? value,
         stored: { ...stored, object: { metadata } },
-        // Write an existing claim only after its StatefulSet is reverted. Before that, the StatefulSet controller would make the
-        // terminating pod the claim's owner again.
+        // Write an existing PersistentVolumeClaim only after its StatefulSet is reverted. If it were written earlier, the StatefulSet
+        // controller would make the terminating pod the claim's owner again.
         earliest: Number(one.today !== undefined && location.kind === 'PersistentVolumeClaim'),
       };
     });
@@ -274,7 +274,7 @@ class ApiPlanner {
     return [];
   }
 
-  /** Records the volume of a claim if its reclaim policy must be set to Retain, or was already set by an earlier run. */
+  /** Records a claim's volume if the volume's reclaim policy must be set to Retain, or if an earlier run has already set it. */
   async #noteVolume(claim: PortableObject, today: ServedObject | undefined): Promise<void> {
     const { source } = claim;
     const volumeKey = volumeKeyOf(source) ?? snapshotContentKeyOf(source);
@@ -353,7 +353,10 @@ class ApiPlanner {
     return isReleased ? volume : undefined;
   }
 
-  /** Looks up the owners that are not being restored. An object of the same kind and name in the cluster counts as that owner. */
+  /**
+   * Looks up the owners that are not being restored. If the cluster has an object with the owner's kind and name, that object is taken as
+   * the owner.
+   */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
     const returning = new Set(wanted.map(oldUidOf));
     const others = new Map(

@@ -40,9 +40,9 @@ type ApiOutcome = Required<
   Pick<UndeleteResult, 'withoutManagers' | 'blockedWorkloads'>;
 
 /**
- * Applies the steps of an undelete or a rollback through an API server. A step replaces the live object in its `today`, or creates the
- * object if there is none. An object that admission refuses is reported, and the others are still written. The methods may throw
- * EtcdOpsError KUBERNETES_FAILED after some objects were written.
+ * Applies the steps of an undelete or a rollback through an API server. If a step has a live object (`today`), that object is replaced.
+ * Otherwise the object is created. If admission control refuses an object, that is reported, and the other objects are still written. The
+ * methods may throw EtcdOpsError KUBERNETES_FAILED after some objects were written.
  */
 export class ApiWriter {
   /** The written objects, as the API server returned them. */
@@ -227,16 +227,16 @@ export class ApiWriter {
       const today = isKubernetesError(error, 409) ? await api.get<ServedObject>(this.#pathOf(step)) : undefined;
       if (today === undefined) throw error;
       if (isAsManifest(today, manifest)) return today;
-      // Overwrite the namespace's default service account if it already exists. A controller creates it with each namespace, but without
-      // its previous settings.
+      // Overwrite the namespace's default service account if it already exists. A controller creates this account in each new namespace,
+      // but without the settings that are in the backup.
       return isDefaultAccount(location) ? await this.#replace(step, today) : undefined;
     }
   }
 
   /**
-   * Replaces a live object, and keeps its uid and finalizers. A change to the status alone does not prevent the write, because controllers
-   * update a status many times a second while a release is failing.
-   * @returns undefined if anything else has changed since the object was read.
+   * Replaces a live object, and keeps its uid and finalizers. The write goes ahead if only the object's `.status` has changed since it was
+   * read. Controllers can update a status many times a second while a rollout is failing.
+   * @returns undefined if anything else has changed.
    */
   async #replace(step: ApiStep, planned: ServedObject): Promise<ServedObject | undefined> {
     const { api } = this.#context;

@@ -12,7 +12,7 @@ export function existingAt(api: ObjectApi, registryPrefixes: readonly string[]):
     await eachOf(keys, async (key) => {
       const location = locateIn(key, registryPrefixes);
       if (location === undefined) return;
-      // Every kind that objects refer to has a stable API version, so no discovery is needed.
+      // Objects refer only to kinds that have a stable API version, so API discovery is not needed.
       const found = await api.get(stablePath(location)).catch(refusalInPlan);
       if (found !== undefined) existing.push(key);
     });

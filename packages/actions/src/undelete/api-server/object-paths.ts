@@ -48,7 +48,7 @@ export async function findOwner(
 }
 
 /**
- * Returns the error if it concerns only one request, such as a 403, so that the caller can continue with other objects.
+ * Returns the error if it affects just this request, as a 403 does, so that the caller can continue with other objects.
  * @throws EtcdOpsError KUBERNETES_FAILED if all requests would fail, because the API server does not respond or the credentials are
  * invalid.
  */
@@ -75,7 +75,7 @@ export function refusalInPlan(error: unknown): KubernetesError {
   });
 }
 
-/** @throws EtcdOpsError KUBERNETES_FAILED for a rejected read, without which the objects cannot be compared at all. */
+/** @throws EtcdOpsError KUBERNETES_FAILED, for a rejected read that is required to compare the objects. */
 export function readRefused(error: unknown): never {
   const { message } = refusalInPlan(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {

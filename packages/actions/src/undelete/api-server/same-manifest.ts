@@ -46,8 +46,9 @@ export function asStored(object: JsonObject): JsonObject {
 }
 
 /**
- * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. They need separate handling
- * because a cleaned manifest has no managedFields. Cleaning it again would drop even the addresses that a user chose.
+ * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. Cleaning a manifest keeps the
+ * addresses that a user chose, which it recognises by `managedFields`. An already cleaned manifest has no `managedFields`, so cleaning it
+ * again would drop those addresses.
  */
 function withoutAddresses({
   clusterIP,

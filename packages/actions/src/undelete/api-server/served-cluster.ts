@@ -53,7 +53,7 @@ export class ServedCluster {
   readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
 
   /**
-   * @param backup The backed-up state, from which the registry prefix and the custom kinds are read.
+   * @param backup The backed-up state, from which the API server's key prefix and the custom kinds are read.
    * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
    */
   static async open(

@@ -30,8 +30,8 @@ interface Resource {
 }
 
 /**
- * Finds the kinds whose objects are stored below a registry prefix. The kinds of extension API servers, such as metrics or Calico's views
- * of its own resources, are excluded. They are in no backup, so all their objects would appear to be new.
+ * Finds the kinds whose objects are stored below an API server's key prefix. The kinds of extension API servers, such as metrics or
+ * Calico's views of its own resources, are excluded. Their objects are in no backup, so they would all appear to be new.
  * @throws EtcdOpsError KUBERNETES_FAILED
  */
 export async function discoverKinds(
@@ -82,7 +82,7 @@ async function definedKinds(backup: Pick<Moment, 'keys'>, root: string): Promise
   return prefixes;
 }
 
-/** Returns the resources of each version, the preferred versions of a group first. */
+/** Returns the resources of each API version. Within an API group, the preferred versions come first. */
 async function readResources(
   api: ObjectApi,
   isStored: (group: string) => boolean,

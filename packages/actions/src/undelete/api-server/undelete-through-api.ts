@@ -65,7 +65,8 @@ export async function applyThroughApi(plan: ApiPlan, context: ApiContext): Promi
 }
 
 /**
- * Hashes a plan for its confirmation. It prefers `generation` to `resourceVersion`, so that a status update does not invalidate the plan.
+ * Hashes the planned writes, so that a client can confirm exactly this plan. The hash uses an object's `generation` instead of its
+ * `resourceVersion` where possible, so that a status update does not invalidate the plan.
  */
 function confirmationOf({ steps, facts }: PlannedObjects, server: string): string {
   const hash = createHash('sha256').update(server);

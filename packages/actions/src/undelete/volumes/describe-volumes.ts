@@ -15,9 +15,11 @@ interface Planned extends Pick<UndeletePlan, 'volumes' | 'pendingDeletions' | 'r
 const textOf = (name: string): string => keyText(Buffer.from(name, 'latin1'));
 
 /**
- * Builds the part of an undelete or rollback result that concerns storage. `volumes` are set to Retain to protect their disks,
- * `pendingDeletions` are still terminating, and `replacedClaims` were recreated without their old disk. `gitOps` lists the controllers,
- * such as Argo CD, whose next sync could undo the writes.
+ * Builds the storage part of an undelete or rollback result:
+ * - `volumes` lists the volumes that are set to Retain to protect their disks.
+ * - `pendingDeletions` lists the objects that are still terminating.
+ * - `replacedClaims` lists the claims that were recreated without their old disk.
+ * - `gitOps` lists the controllers, such as Argo CD, whose next sync could undo the writes.
  */
 export async function describeVolumes(
   { steps, volumes = [], pendingDeletions = [], replacedClaims = [] }: Planned,
@@ -57,8 +59,8 @@ export async function describeVolumes(
 }
 
 /**
- * Returns a revision at which a backed-up key can be read. The keys of a plan may come from several revisions. The result is the first of
- * those revisions after this key's last write.
+ * Returns a revision at which a backed-up key can be read. An undelete may restore its keys from several revisions. The result is the
+ * earliest of those revisions that follows this key's final write.
  */
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');

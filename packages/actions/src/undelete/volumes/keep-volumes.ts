@@ -47,9 +47,9 @@ export function hasVolumeWork({ volumes = [], pendingDeletions = [] }: VolumeRep
 }
 
 /**
- * Sets the reclaim policy of a plan's endangered volumes to Retain, and then cancels the pending deletions if the request allows it. A
- * volume is `endangered` if its claim is deleted and its reclaim policy would erase the disk. Its state becomes `kept`, or `lost` if the
- * volume is already gone.
+ * Sets the reclaim policy of the endangered volumes to Retain, and then cancels the pending deletions if the request allows it. A volume is
+ * `endangered` if its claim is deleted and its reclaim policy would erase the disk. Afterwards, the volume's state is `kept`, or `lost` if
+ * it was already gone.
  */
 export async function keepVolumes<Report extends VolumeReport>(
   report: Report,

@@ -54,7 +54,8 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
         zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
       });
     }
-    // Only volumes with a restored claim get the command, because the policy Delete would erase any other volume.
+    // Suggest restoring the reclaim policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the
+    // volume.
     const commands = returnCommands(named.filter(({ state, claim }) => state === 'kept' && !awaited.has(claim)));
     if (commands.length > 0) {
       sentences.push({
@@ -117,8 +118,8 @@ export function oldDiskSteps(
 }
 
 /**
- * Returns the pod that uses a claim of a StatefulSet. If the claim is not from a volumeClaimTemplate, but is named in the pod template, the
- * first pod is assumed.
+ * Returns the pod that uses a claim of a StatefulSet. If the claim is named directly in the pod template, instead of coming from a
+ * volumeClaimTemplate, the StatefulSet's first pod is assumed.
  */
 function podOf(claim: string, set: string): string {
   const pod = `${set}-${claim.slice(claim.lastIndexOf('-') + 1)}`;

@@ -17,7 +17,7 @@ const RETRY_DEADLINE_MS = 60_000;
 /** An object as it was read. Its write methods return false if the object has changed since, or if the write is rejected. */
 export interface ReadObject {
   object: JsonObject;
-  /** Sets a volume's reclaim policy, and the annotation that records its original one. */
+  /** Sets a volume's reclaim policy, and the annotation that records the volume's original policy. */
   setPolicies: (policies: Policies) => Promise<boolean>;
   cancelDeletion: (options: { orphans: boolean }) => Promise<boolean>;
 }
