@@ -37,7 +37,10 @@ export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManif
   return { ...(asOf === undefined ? {} : { asOf }), ...(authEnabled === undefined ? {} : { authEnabled }) };
 }
 
-/** Warns if the users in this full snapshot differ from those that a later snapshot of the timeline, or the daemon, has recorded. */
+/**
+ * Warns if etcd's users changed after this full snapshot was taken. The evidence comes from a later snapshot of the same timeline (backup
+ * history), or from the daemon's record.
+ */
 export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
   const { timeline, manifest } = full;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];

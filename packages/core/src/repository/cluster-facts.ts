@@ -25,7 +25,7 @@ export interface ClusterFacts extends MemberSettings {
   compactRevision?: number;
   /** The cluster was compacted at most up to this revision. It equals `compactRevision` if no compaction ran between two samples. */
   compactRevisionMax?: number;
-  /** Size of the member's file: the smaller of the samples before and after the revision. */
+  /** The size of the member's database file. It is sampled before and after the revision, and the smaller value is used. */
   dbSizeBytes?: number;
 }
 
@@ -36,14 +36,14 @@ interface Sample {
   databaseBytes: number;
   quotaBytes: number | undefined;
   /**
-   * Whether the member was sampled again after this sample. It is false for a full snapshot from a version of etcd-ops that took no
-   * samples.
+   * Whether a later sample of the member exists. It is false for a full snapshot from a version of etcd-ops that did not sample members.
    */
   isFollowed: boolean;
 }
 
 /**
- * Caches the list of facts records (periodic samples of a member) for each inventory, so that a plan and its restore use the same records.
+ * Caches the list of facts records (periodic samples of a member) for each listing of the backups. Planning a restore and running it
+ * therefore use the same records.
  */
 const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
 
@@ -129,7 +129,7 @@ async function listAround(
   return factsAround(facts, { timeline: folder.timeline, from: revision, to: revision });
 }
 
-/** Returns the facts records that a restore from the full snapshots and deltas of this timeline may read. */
+/** Returns the facts records (periodic samples of a member) that may be needed to restore the backups of this timeline. */
 export function factsOfRestorable(facts: readonly FactsEntry[], timeline: TimelineInventory): FactsEntry[] {
   return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(facts, range)))];
 }

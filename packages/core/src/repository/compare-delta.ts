@@ -30,9 +30,9 @@ export interface StoredDeltaVerdict {
 const DAMAGE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'LIMIT_EXCEEDED'];
 
 /**
- * Compares a delta with the object that is stored under its key. Two encrypted deltas count as having the same rows if their cluster,
- * timeline, first and last revision, and the digest of the last revision are equal. Capture checks the same fields when it resumes after a
- * delta.
+ * Compares a delta with the object that is stored under its key. Encrypted deltas are compared by their metadata: the cluster, the
+ * timeline, the revision range, and the digest of the final revision. If all of these are equal, the deltas are assumed to contain the same
+ * changes. The daemon checks these fields too when it resumes capturing after a delta.
  * @throws EtcdOpsError of the store, CANCELLED.
  */
 export async function compareStoredDelta(

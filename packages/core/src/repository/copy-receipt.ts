@@ -24,8 +24,9 @@ const receiptSchema = lazily(() =>
     /** Everything that was uploaded before this time has been copied. */
     startedAt: timeField(),
     /**
-     * This list is always written empty, and exists because version 0.7 requires it. That version deletes each listed pin from the
-     * secondary store once the source store no longer has the pin.
+     * This list is always written empty, and exists only because version 0.7 requires it. Version 0.7 uses it to track copied pins, which
+     * protect backups from deletion. When a listed pin disappears from the source store, that version deletes it from the secondary store
+     * too.
      */
     pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
     /** Set if the secondary store has been promoted to a primary store. */
@@ -37,8 +38,8 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 const RECEIPT = recordKind('receipt', receiptSchema);
 
 /**
- * Returns the object key of a copy receipt. With `destination`, it is the receipt that the source store keeps for that destination. Without
- * it, it is the receipt that the secondary store keeps.
+ * Returns the object key of a copy receipt, which records a completed copy between two stores. If `destination` is given, the key is for
+ * the receipt in the source store. Otherwise it is for the receipt in the secondary store.
  */
 export function receiptKey(cluster: string, destination?: string): string {
   return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;

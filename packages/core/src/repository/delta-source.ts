@@ -16,7 +16,10 @@ export interface OpenDeltaOptions {
   /** Keys to decrypt deltas; not needed for unencrypted ones. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
-  /** Downloads the object with one request, instead of its parts on demand. By default, only small objects are downloaded whole. */
+  /**
+   * If true, the whole object is downloaded with one request. If false, its parts are downloaded on demand. By default, only small objects
+   * are downloaded whole.
+   */
   isWhole?: boolean | undefined;
 }
 

@@ -12,7 +12,7 @@ export interface DescribedFull {
   /** The size of the object in the store. */
   bytes: number;
   createdAt: string;
-  /** When the cluster was last seen in this state or an earlier one. It is absent if no time is known. */
+  /** The latest known time at which the cluster was at or below this snapshot's revision. It is absent if no time is known. */
   seenAt?: string;
   cause: FullManifest['cause'];
   etcdVersion: string;

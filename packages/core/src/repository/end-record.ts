@@ -2,8 +2,8 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 
 /**
- * The content that marks a retention record (pin, hold or mark) as deleted while an object lock prevents its deletion. It is shorter than
- * any real record, so a listing can recognise it by its size.
+ * The placeholder that overwrites a retention record (pin, hold or mark) when an object lock prevents deleting the record. The placeholder
+ * is shorter than every real record, so it can be recognised by its size in a listing.
  */
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 

@@ -11,7 +11,10 @@ export const FACT_SAMPLES_MAX = 2_000;
 /** `--quota-backend-bytes` in effect; -1: the quota is switched off. */
 export const quotaField = lazily(() => z.union([z.literal(-1), z.int().min(1).max(Number.MAX_SAFE_INTEGER)]));
 
-/** A facts record holds periodic samples of one member's compact revision and database size, which the backed-up rows do not show. */
+/**
+ * A facts record holds periodic samples of one member's compact revision and database size. These values cannot be derived from the
+ * backed-up changes.
+ */
 export const factsRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -61,7 +64,7 @@ export function decodeFacts(bytes: Uint8Array): FactsRecord {
   return decodeDocument(KIND, bytes);
 }
 
-/** A facts record as its object name describes it. */
+/** The information that the object name of a facts record contains. */
 export interface FactsEntry {
   key: string;
   timeline: number;

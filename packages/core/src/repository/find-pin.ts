@@ -12,7 +12,10 @@ export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
   return until === undefined || Date.parse(until) > nowMs;
 }
 
-/** Returns the pins that match a word by their name (case-insensitive), their id, or the last part of their id. */
+/**
+ * Returns the pins (backups protected from deletion) that `word` identifies. It may be a pin's name in any case, its id, or the final part
+ * of its id.
+ */
 export function pinsNamed(pins: Pins, word: string): PinRecord[] {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
   return pins
@@ -21,8 +24,9 @@ export function pinsNamed(pins: Pins, word: string): PinRecord[] {
 }
 
 /**
- * Finds the pin that matches a word. An expired pin still matches until it is deleted, unless another pin has the same name.
- * @throws EtcdOpsError USAGE if several pins match, for example after two repositories were copied into one.
+ * Finds the pin (a backup protected from deletion) that `word` identifies. An expired pin can be found until it is deleted, unless another
+ * pin has the same name.
+ * @throws EtcdOpsError USAGE if several pins match, for example after two repositories were merged by copying.
  */
 export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord | undefined {
   const named = pinsNamed(pins, word);
@@ -61,9 +65,9 @@ export function pinNames(pins: Pins): string {
 }
 
 /**
- * Replaces a `snapshot` target that names a pin with the pinned state, and returns any other target unchanged. If the pin refers to a full
- * snapshot, exactly that snapshot is used. Another snapshot of the same revision could have different etcd users and roles, because
- * changing them does not increase the revision.
+ * If a `snapshot` target is the name of a pin (a backup protected from deletion), returns the backup that the pin protects. Other targets
+ * are returned unchanged. If the pin refers to a full snapshot, exactly that snapshot is used. Another snapshot of the same revision could
+ * have different etcd users and roles, because changing them does not increase the revision.
  */
 export function resolvePin<Target extends { kind: string; key?: string }>(
   inventory: Inventory,

@@ -8,9 +8,9 @@ export interface FullBeyond {
 }
 
 /**
- * Finds a later full snapshot from which capture can resume after it stopped at `revision`. The first choice is the newest snapshot up to
- * which the deltas have no gap. The second choice is the newest snapshot, provided that its compact revision is above `revision`. In that
- * case the revisions in between are lost.
+ * Finds a full snapshot from which the daemon can resume capturing changes, after it stopped at `revision`. It prefers the newest snapshot
+ * that the stored deltas reach without a gap. Otherwise it uses the newest snapshot of all, if that snapshot's compact revision is above
+ * `revision`. The revisions between `revision` and the compact revision are then lost.
  */
 export function findFullBeyond(
   inventory: Inventory,

@@ -18,14 +18,20 @@ import { quotaField } from './facts-record.ts';
 const CRC32_DIGITS = 8;
 export const ORIGINS_MAX = 100;
 
-/** The state from which a cluster was restored. It is found by comparing the cluster's first full snapshot with the earlier backups. */
+/**
+ * Describes the backup from which a cluster was restored. To find that backup, etcd-ops compares the first full snapshot after the restore
+ * with the earlier backups.
+ */
 export const originSchema = lazily(() =>
   z.object({
-    /** An earlier timeline, or the snapshot's own timeline if capturing continued in it after the restore. */
+    /**
+     * The timeline (backup history) from which the cluster was restored. It is this snapshot's own timeline if the restore did not start a
+     * new one.
+     */
     timeline: timelineField(),
     /**
-     * The revision that was restored. It is above the end of `timeline` if the cluster had revisions that were never captured. It is 0 if
-     * the restore bumped the revision, and the restored data shares no history with `timeline`.
+     * The revision that was restored. It is higher than the newest backup in `timeline` if the cluster had revisions that were never
+     * captured. It is 0 if the restore bumped the revision and the restored data shares no history with `timeline`.
      */
     revision: countField(),
     /**
@@ -38,8 +44,8 @@ export const originSchema = lazily(() =>
     /** Set if `revision` is only a lower bound of the restored revision. */
     isLowerBound: z.literal(true).exactOptional(),
     /**
-     * The state of an earlier timeline that was restored with a revision bump, after which capture continued in the current timeline. If
-     * this field is set, `revision` is the last revision that both timelines share, or 0.
+     * Set if a backup from an earlier timeline (backup history) was restored with a revision bump, and no new timeline was started. The
+     * field identifies that backup. The outer `revision` is then the highest revision that both timelines share, or 0.
      */
     source: z
       .object({ timeline: timelineField(), revision: countField(), isLowerBound: z.literal(true).exactOptional() })
@@ -63,8 +69,8 @@ export const fullManifestSchema = lazily(() =>
        */
       compactRevision: z.union([z.literal(-1), countField()]),
       /**
-       * The RevisionDigest of the rows of the last revision, sealed if the snapshot is encrypted. It is null if compaction removed all of
-       * those rows (S <= C).
+       * The RevisionDigest of the changes in the snapshot's highest revision. In an encrypted snapshot it is hashed again with scrypt. It
+       * is null if compaction removed all of those changes (S <= C).
        */
       lastRevisionDigest: z.union([sha256Field(), z.string().regex(SEALED_DIGEST)]).nullable(),
       lastRevisionRows: countField(),
@@ -75,9 +81,9 @@ export const fullManifestSchema = lazily(() =>
       createdAt: timeField(),
       finishedAt: timeField(),
       /**
-       * For a snapshot that was derived from other backups: when the cluster was last observed in this state, according to the newest of
-       * those backups. If the field is absent, that time is `createdAt`. The time is unknown for a `stale` snapshot, and for a snapshot
-       * that `compact` wrote before this field existed.
+       * The time at which the cluster was last observed in this state. It is set for a snapshot that was built from other backups, and
+       * comes from the newest of them. If the field is absent, use `createdAt`, with two exceptions where the time is unknown: a `stale`
+       * snapshot, and a snapshot that `compact` wrote before this field existed.
        */
       seenAt: timeField().exactOptional(),
       codec: z.enum(CODECS),
@@ -113,7 +119,10 @@ export const fullManifestSchema = lazily(() =>
       authEnabled: z.boolean().exactOptional(),
       /** For a snapshot built by `compact`, the time at which the cluster had the users and roles that the snapshot contains. */
       authSeenAt: timeField().exactOptional(),
-      /** The restores that happened in this timeline, oldest first. The field is absent if etcd-ops did not look for them. */
+      /**
+       * The restores of the cluster during this timeline (backup history), oldest first. The field is absent if etcd-ops did not check for
+       * restores.
+       */
       origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
       /**
        * The index of the last raft entry that the member had applied. A restore begins a new raft log, so after a restore this index is
@@ -134,13 +143,13 @@ export const fullManifestSchema = lazily(() =>
        */
       stale: z.literal(true).exactOptional(),
       /**
-       * The id of the etcd-ops installation that assigned this snapshot to its timeline. It is absent if deltas are disabled, and in
-       * versions up to 0.7.
+       * The id of the etcd-ops installation that decided which timeline (backup history) this snapshot belongs to. It is absent if deltas
+       * are disabled, and in snapshots of versions up to 0.7.
        */
       capturedBy: textField().exactOptional(),
       /** Why the snapshot was taken: `schedule`, `start`, `gap`, `fork`, ... */
       cause: textField(),
-      /** Set if the snapshot was built only to speed up restores from a long chain. The retention policy does not count it. */
+      /** Set if the snapshot was built only so that restores have fewer deltas to apply. The retention policy does not count it. */
       interim: z.literal(true).exactOptional(),
       /**
        * The id and the scheduled time of the task that requested the snapshot. A retried task uses these two fields to find the snapshot

@@ -22,8 +22,9 @@ export function seenMsOf(full: TimedFull): number | undefined {
 }
 
 /**
- * Returns a time at which the cluster was certainly observed at or below the revision of a full snapshot. This is the snapshot's own time,
- * or else the newest known time of a lower revision in the timeline. The result is undefined if no time is known.
+ * Returns a time at which the cluster was certainly observed at or below the revision of a full snapshot. If the snapshot records no
+ * observation time, the newest known time of a lower revision in its timeline (backup history) is used. The result is undefined if no time
+ * is known.
  */
 export function seenMsAtOrBelow(
   full: FullEntry,

@@ -69,8 +69,8 @@ export interface TimelineInventory {
   /** The lease objects, if any, sorted by revision and then by time. */
   leases?: LeaseEntry[];
   /**
-   * The states from which the cluster was restored, found by comparing the changes in the backups. The field is set only if the manifests
-   * do not record those states exactly.
+   * The backups from which the cluster was restored, found by comparing the backed-up changes. The field is set only if the manifests do
+   * not identify those backups exactly.
    */
   traced?: Origin[];
 }
@@ -88,7 +88,10 @@ export interface IncompleteEntry {
 
 export type { DamagedEntry };
 
-/** A full snapshot whose manifest the store refuses to return. It has the fields from the object name, and the store's error. */
+/**
+ * A full snapshot whose manifest the store refuses to return. The entry holds the fields parsed from the object name, and the store's
+ * error.
+ */
 export interface UnavailableFull extends Pick<FullEntry, 'key' | 'timeline' | 'revision' | 'createdAtMs'> {
   error: Error;
 }
@@ -105,7 +108,10 @@ export interface Inventory {
   timelines: TimelineInventory[];
   /** The keys of objects that etcd-ops did not write. It never changes these objects. */
   foreign: string[];
-  /** The `displaced-<timeline>/` folders, if any. A host writes its backups there while two hosts have diverged histories. */
+  /**
+   * The `displaced-<timeline>/` folders, if any. When two hosts back up diverged histories of one cluster, one of the hosts writes to such
+   * a folder.
+   */
   displaced?: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
@@ -117,22 +123,28 @@ export interface Inventory {
   doubts?: Doubt[];
   /** The retention records (pins, holds and deletion marks), if they were read. */
   retention?: RetentionRecords;
-  /** The restorable range that garbage collection or a copy has recorded, if either has run. */
+  /**
+   * The range of revisions that is expected to be restorable. It is present once garbage collection or a copy between stores has recorded
+   * it.
+   */
   promise?: StoredPromise;
   /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
   /** The records of the daemons that run with --standby, if any. */
   standbys?: ListedWriter[];
-  /** For a secondary store: when the last complete copy to it finished. This is the time of the copy's receipt, by the store's clock. */
+  /** For a secondary store, the time at which the most recent complete copy to it finished. The time comes from the store's clock. */
   receivedAtMs?: number;
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }
 
-/** An object that is suspect because a verification failed. A restore plan avoids the object if it can, and warns if it has to use it. */
+/** An object that is suspect because a verification failed. A restore avoids the object if possible, and otherwise prints a warning. */
 export interface Doubt {
   key: string;
   reason: string;
-  /** Set if the verification could not read the object. Otherwise the object's rows differ from those of another object. */
+  /**
+   * Set if the verification could not read the object. If unset, the object is suspect because its key changes differ from those in another
+   * object.
+   */
   isDamaged?: true;
 }

@@ -12,31 +12,32 @@ export interface LostState {
   /** `keys`: more than half of the keys, or their history, are gone; `cluster`: a different cluster responds at the endpoints. */
   what: 'keys' | 'cluster';
   /**
-   * `before` is the pinned last state of the old timeline, or else the last full snapshot before the loss. `now` is the newest full
-   * snapshot. The key counts come from full snapshots.
+   * `before` is the cluster's state before the loss: the pinned (protected) end of the old backup history, or else the last full snapshot
+   * before the loss. `now` is the newest full snapshot. The key counts come from full snapshots.
    */
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /**
-   * The pin that keeps the state from before the loss. Removing the pin ends the alarm. When a new timeline begins, the pin is written with
-   * the next delta. A loss within a timeline has no pin, so the retention policy decides how long the old state is kept.
+   * The pin that protects the backup from before the loss against deletion. Removing the pin ends the alarm. A pin exists only if the loss
+   * started a new timeline (backup history), and is written with the next delta. Without a pin, the retention policy decides how long that
+   * backup is kept.
    */
   pin?: string;
-  /** Set if etcd restarted without this state, and has not been restored since. */
+  /** Set if etcd restarted without its earlier data, and has not been restored since. */
   isOpen?: true;
 }
 
 /** The minimum number of keys for a loss to be reported. With fewer keys, a few expired leases would look like data loss. */
 const LOST_KEYS_MIN = 3;
 /**
- * The maximum number of raft entries that a new cluster writes to record its members and version. A restore is normally detected by a raft
- * index below the revision. That fails for revisions up to this number.
+ * The maximum number of raft entries that a new cluster writes to record its members and version. A restored cluster is normally recognised
+ * because its raft index is below its revision. That test does not work if the revision is at most this number.
  */
 const START_ENTRIES_MAX = 32;
 
 type KeyCounts = Pick<FullManifest, 'keys' | 'leasedKeys'>;
 
-/** Whether most keys were lost between two counts. Keys that expired with their leases are no loss. */
+/** Returns whether most etcd keys disappeared between two counts. Keys that expired with their leases do not count as lost. */
 export function areMostKeysLost(before: KeyCounts, now: KeyCounts): boolean {
   if (before.keys === undefined || now.keys === undefined) return false;
   const lasting = (counts: KeyCounts): number => counts.keys! - (counts.leasedKeys ?? 0);
@@ -104,8 +105,8 @@ export function lostStates(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns the unresolved losses in which etcd restarted without its data. The loss of the longest history comes first. A restore or `unpin`
- * resolves such a loss.
+ * Returns the unresolved cases in which etcd restarted without its data. They are sorted by the length of the lost history, longest first.
+ * A restore or the `unpin` command resolves a case.
  */
 export function openLosses(inventory: Inventory): LostState[] {
   const open = lostStates(inventory).filter(({ isOpen }) => isOpen);
@@ -114,9 +115,9 @@ export function openLosses(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns whether etcd started empty at the beginning of a timeline, and has not been restored since. Key counts are unreliable for this
- * check, because clients refill an empty etcd, and the old keys may exist only in deltas. Key counts are therefore used only for snapshots
- * that record no raft index.
+ * Returns whether etcd was empty when a timeline (backup history) began, and has not been restored since. Key counts are unreliable for
+ * this check: clients refill an empty etcd, and the old keys may exist only in deltas. The check therefore prefers the raft index, and uses
+ * key counts only for snapshots that do not record it.
  */
 function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
@@ -149,8 +150,8 @@ function wasRestored({ raftIndex, revision }: FullManifest): boolean {
 }
 
 /**
- * Returns the state from which the newest full snapshot descends, if that state is in the ended timeline or an earlier one. Otherwise it
- * returns the state that was restored into the next timeline.
+ * Returns the backup from which the cluster was restored after a timeline (backup history) ended. The origin of the newest full snapshot is
+ * preferred, if it lies in the ended timeline or an earlier one. Otherwise the origin of the next timeline is returned.
  */
 function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): RestoredState | undefined {
   const restoredInto = (wanted: number | undefined): RestoredState | undefined => {
@@ -166,8 +167,8 @@ function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEn
 type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'> & { id?: string };
 
 /**
- * Returns the last states of ended timelines that are not pinned yet. The pin is written together with the record of the new timeline,
- * which can be one delta period later than that timeline's first full snapshot.
+ * Returns the final states of ended timelines (backup histories) that no pin protects from deletion yet. The pin is written together with
+ * the record of the next timeline. That can happen one delta period after the next timeline's first full snapshot.
  */
 function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
   const endedBy = newest.timeline;
@@ -181,7 +182,9 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
   return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }
 
-/** Returns the last full snapshot of a timeline before most of its keys disappeared at once and did not come back. */
+/**
+ * Looks for a sudden, lasting loss of most etcd keys within one timeline (backup history). Returns the last full snapshot before that loss.
+ */
 function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   const counted = fulls.filter(({ manifest }) => manifest.keys !== undefined);
   const newest = counted.at(-1);

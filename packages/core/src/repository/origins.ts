@@ -1,7 +1,10 @@
 import type { Origin } from './full-manifest.ts';
 import type { FullEntry, TimelineInventory } from './inventory.ts';
 
-/** The smallest bump that `planSafeBump` makes: one minute at 100,000 revisions per second. It bumps to a multiple of 1,000. */
+/**
+ * The smallest revision bump that `planSafeBump` makes. It equals one minute of writes at 100,000 revisions per second. `planSafeBump`
+ * always bumps to a multiple of 1,000.
+ */
 const SAFE_BUMP_MIN = 6_000_000;
 const SAFE_BUMP_STEP = 1_000;
 /**
@@ -11,32 +14,33 @@ const SAFE_BUMP_STEP = 1_000;
 const ROUND_BUMP_STEP = 100_000;
 
 /**
- * Returns one `Origin` for each restore in a timeline. An origin names the restored timeline and revision, and the revision at which the
- * restored cluster began (`startsAt`). At most one restore began the timeline (`fork`), and the others bumped the revision within it. An
- * origin that was found by comparing rows (`traced`) overrides that of a manifest.
+ * Returns one `Origin` for each restore of the cluster during a timeline (backup history). An origin names the timeline and revision that
+ * were restored, and the revision at which the restored cluster began (`startsAt`). At most one restore started the timeline (`fork`). The
+ * other restores bumped the revision and continued it. Origins that were found by comparing backed-up changes (`traced`) override those in
+ * manifests.
  */
 function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
   const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
   return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];
 }
 
-/** Returns the state of an earlier timeline from which this one began. */
+/** Returns the backup whose restore started this timeline (backup history). That backup belongs to an earlier timeline. */
 export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
   return originsOf(timeline).find((origin) => origin.timeline < timeline.timeline);
 }
 
-/** A state of an earlier timeline that a restore has brought back. */
+/** Identifies a restored backup from an earlier timeline (backup history). */
 export type RestoredState = Pick<Origin, 'timeline' | 'revision' | 'isLossless'>;
 
 /**
- * Returns the state of an earlier timeline that was last restored into this one, either when this timeline began or later with a revision
- * bump.
+ * Returns the most recently restored backup that comes from an earlier timeline (backup history). Its restore either started the given
+ * timeline, or happened later with a revision bump.
  */
 export function lastRestoredState(timeline: TimelineInventory): RestoredState | undefined {
   const { source } =
     originsOf(timeline).findLast((origin) => (origin.source?.timeline ?? Infinity) < timeline.timeline) ?? {};
-  // `source` has no `isLossless` flag, so it is derived here. An exact source has lost nothing up to its revision. Callers check for later
-  // losses by comparing that revision with the end of the source's timeline.
+  // `source` has no `isLossless` flag, so the flag is derived here. If the restored revision is known exactly, nothing up to it was lost.
+  // To find out whether later revisions were lost, callers compare it with the newest revision of the source's timeline.
   return source === undefined
     ? forkOriginOf(timeline)
     : { ...source, ...(!source.isLowerBound && { isLossless: true }) };
@@ -51,7 +55,8 @@ export function lastRestoredState(timeline: TimelineInventory): RestoredState | 
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
-  // Without the decryption key, versions up to 0.9 treated any data as the continuation of an etcd that had never been written to.
+  // Consider an etcd that had never been written to. Without the decryption key, versions up to 0.9 assumed that any later data continued
+  // its history.
   if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
   if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;

@@ -12,7 +12,10 @@ import { asSpoolDamage } from './read-back.ts';
 const SLACK_BYTES = 4 * 1024 * 1024;
 
 interface PackBehindOptions extends PackOptions {
-  /** The packed file is abandoned and deleted if it exceeds this fraction of the bytes read, or would use reserved disk space. */
+  /**
+   * The size limit of the compressed file, as a fraction of the bytes read. The file is deleted if it exceeds the limit, or would use
+   * reserved disk space.
+   */
   shareMax?: number | undefined;
 }
 

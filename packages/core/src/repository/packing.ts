@@ -46,7 +46,7 @@ export interface PackedFile {
   bytes: number;
   /** SHA-256 of the bytes to be stored, lower-case hex. */
   sha256: string;
-  /** CRC-32 of the same bytes, if they are compressed and the plain file has checksums of its runs. */
+  /** The CRC-32 of the bytes to be stored. It is set if they are compressed and the source file has block checksums. */
   crc32?: string;
 }
 
@@ -72,7 +72,7 @@ export function isStoredAsIs({ codec, recipients }: Packing): boolean {
   return codec === 'none' && recipients === undefined;
 }
 
-/** The encryption as recorded in keys and manifests. */
+/** Returns the name of the encryption format, as object keys and manifests record it. */
 export function encryptionOfPacking({ recipients }: Packing): { encryption?: Encryption } {
   return recipients === undefined ? {} : { encryption: 'age' };
 }
@@ -205,7 +205,7 @@ async function* copiesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> 
   for await (const chunk of chunks) yield Buffer.from(chunk);
 }
 
-/** Compares a file with the checksums from when it was written, while it is read. */
+/** Verifies a file while it is being read, using the checksums that were computed when it was written. */
 class PlainCheck {
   readonly #path: string;
   readonly #runs: RunChecker | undefined;

@@ -23,9 +23,9 @@ export interface PinRelease {
 }
 
 /**
- * Removes a pin from a store, and writes release notes so that the next copy removes the pin from the secondary stores. The pin is deleted
- * first, so that this works even if the store has no free space. An interruption before the notes are written only leaves more backups than
- * needed.
+ * Removes a pin (a backup's protection from deletion) from a store. It also writes "release notes", small records that make the next copy
+ * remove the pin from the secondary stores. The pin is deleted before the notes are written, so that it can be removed from a full store.
+ * If the function is interrupted in between, the secondary stores merely keep more backups than needed.
  * @throws EtcdOpsError STORE_...
  */
 export async function releasePin(store: ObjectStore, cluster: string, id: string): Promise<void> {
@@ -38,7 +38,7 @@ export async function releasePin(store: ObjectStore, cluster: string, id: string
   }
 }
 
-/** Returns the pin releases that no copy has applied yet, given the keys of a repository. */
+/** Given the object keys of a repository, returns the pin removals that have not yet been copied to the secondary stores. */
 export function pendingReleases(cluster: string, keys: Iterable<string>): PinRelease[] {
   return [...keys].flatMap((noteKey) => {
     const [, destination, id] = SENT.exec(noteKey) ?? [];

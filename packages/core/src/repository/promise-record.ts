@@ -26,7 +26,10 @@ const promiseRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('promise'),
-    /** Up to the revision `through`, only the `spans` of a timeline should be restorable. After it, all captured revisions should be. */
+    /**
+     * For each timeline (backup history), the revisions that should be restorable. Up to the revision `through`, they are listed in
+     * `spans`. After it, they include all captured revisions.
+     */
     timelines: z.array(z.object({ timeline: timelineField(), through: countField() })),
     spans: z.array(z.object({ timeline: timelineField(), from: revisionField(), to: revisionField() })),
     /** The full snapshots that the retention policy keeps. If one is lost, the policy determines how long the loss is reported. */
@@ -36,9 +39,9 @@ const promiseRecordSchema = lazily(() =>
 export type PromiseRecord = z.infer<ReturnType<typeof promiseRecordSchema>>;
 
 export interface StoredPromise {
-  /** The keys of the records in ascending order. Only the last record applies. */
+  /** The object keys of the `promise` records, which store the restorable range, in ascending order. Only the newest record applies. */
   keys: string[];
-  /** The last record. It is absent if that record cannot be read. */
+  /** The content of the newest record. It is absent if that record cannot be read. */
   record?: PromiseRecord;
   isOfLaterFormat?: boolean;
 }

@@ -10,12 +10,13 @@ import { DeltaEncoder, type FinishedDelta } from '../formats/delta/delta-encoder
 import { decodeDelta } from '../formats/delta/decode-delta.ts';
 
 export interface PutDeltaOptions {
-  /** Encrypts for these recipients; the key must have the matching suffix. */
+  /** The recipients (public keys) to encrypt for. If they are set, the object key must have the suffix of an encrypted delta. */
   recipients?: Recipients | undefined;
   signal?: AbortSignal | undefined;
   /**
-   * Accepts a different object under the key if it does not contradict this delta. If the object has the same rows but other lease records,
-   * it is used instead of this delta. If the object is unreadable, this delta is stored under the next free name.
+   * Tolerates an existing object under the delta's object key, unless that object contradicts the delta. If the object has the same key
+   * changes and differs only in lease records, it is used instead of the delta. If the object is unreadable, the delta is stored under the
+   * next free name.
    */
   settle?: boolean;
 }
@@ -23,12 +24,12 @@ export interface PutDeltaOptions {
 export interface StoredDelta {
   /** `same-rows` occurs only with `settle`, and means that the lease records of this delta were not stored. */
   outcome: 'created' | 'equal' | 'same-rows';
-  /** Differs from the requested key only with `settle`. */
+  /** The object key under which the delta is stored. It can differ from the requested key only if the `settle` option is set. */
   key: string;
   storedBytes: number;
 }
 
-/** Maximum number of keys to try for one delta when the earlier ones are occupied. */
+/** The maximum number of object keys to try when looking for a free name for one delta. */
 const NAMES_MAX = 8;
 
 /**
@@ -61,9 +62,9 @@ export async function putDelta(
 }
 
 /**
- * Stores a delta under a different object key, because an unreadable object has its normal key. The object key contains the time at which
- * the delta's last revision was observed. This function adds one millisecond to that time, in both the key and the content, until the key
- * is free. The time is only an upper bound, so a later value is still correct.
+ * Stores a delta under an alternative object key, because an unreadable object occupies the normal key. An object key contains the time at
+ * which the delta's last revision was observed. This function increases that time by one millisecond, in both the key and the content,
+ * until it finds a free key. The time is only an upper bound, so a later value is still correct.
  */
 async function putBeside(
   store: ObjectStore,

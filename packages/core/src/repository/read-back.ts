@@ -9,7 +9,10 @@ const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {
   path: string;
-  /** The CRC of each fixed-size block (run), computed while the file was written. Without them, only `inspect` checks the file. */
+  /**
+   * The CRCs of the file's fixed-size blocks (runs), computed while the file was written. If they are absent, only `inspect` checks the
+   * file.
+   */
   runs: RunChecksums | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -29,7 +32,8 @@ export async function readBack(
     return;
   }
   const runs = new SingleRuns(expected);
-  // Opening the file as its own `lower` layer makes each page read verify the CRC of its block.
+  // Pages that are read from a `lower` file are verified against the CRCs of their blocks. Pass the file as its own `lower` file to get
+  // that check.
   const lower = { path, bytes: runs.count * runs.runBytes, runs };
   const yielder = new Yielder({ signal });
   try {

@@ -5,15 +5,15 @@ import { parseObjectKey, type ParsedKey } from './keys/object-key.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /**
- * The limits of a cache. `total` is its memory, and `object` is the largest read that it keeps. An object of up to `whole` bytes is
- * downloaded completely when a part of it is requested, because the rest costs less than a second request. For a local store, the kernel
- * caches the files, so the cache only avoids reopening small ones.
+ * The limits of a cache. `total` limits its memory, and `object` limits the size of one cached read. If part of an object of up to `whole`
+ * bytes is requested, the entire object is downloaded, because that is cheaper than a second request. For a local store, the kernel caches
+ * the files, so this cache only avoids reopening small files.
  */
 const REMOTE_BYTES_MAX = { total: 32 * MEBIBYTE, object: 16 * MEBIBYTE, whole: 4 * MEBIBYTE };
 const LOCAL_BYTES_MAX = { total: 8 * MEBIBYTE, object: 64 * 1024, whole: 64 * 1024 };
 /** Each entry is assumed to take this much memory beside its content. */
 const ENTRY_BYTES = 256;
-/** A cache that has filled up is emptied at this age, so that a console that stays open can cache newer objects. */
+/** A full cache is emptied at this age. Otherwise a long-running web console could never cache newer objects. */
 const RENEW_AFTER_MS = 10 * 60_000;
 /** Objects of these kinds are never replaced under their name. */
 const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
@@ -28,7 +28,7 @@ export class ReadCache {
   #bytes = 0;
   #emptiedAtMs = performance.now();
 
-  /** Returns the cached bytes, or undefined if they were not read before or that read failed, for example because it was cancelled. */
+  /** Returns the cached bytes. The result is undefined if the bytes were never read, or if the read failed or was cancelled. */
   find(name: string): Promise<Buffer | undefined> | undefined {
     return this.#reads.get(name);
   }
@@ -54,8 +54,8 @@ export class ReadCache {
 }
 
 /**
- * Returns a view of a store that fetches each immutable object once, as far as its memory allows. It is meant for one command or request,
- * because it does not notice that an object was damaged or removed after it was read. A store that has a cache is returned as it is.
+ * Returns a view of a store that caches immutable objects in memory, up to a limit. Use the view for only one command or request, because
+ * it does not notice when a cached object is damaged or removed. A store that already has a cache is returned unchanged.
  */
 export function withReadCache(store: ObjectStore, cache = new ReadCache()): ObjectStore {
   if (store.preload !== undefined) return store;
@@ -67,8 +67,8 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   const whole = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
     const name = nameOf(key);
     const earlier = cache.find(name);
-    // Await only if an earlier read exists. Otherwise this read must be registered without yielding, so that concurrent readers share one
-    // request.
+    // Await only if the object has been requested before. Otherwise this read must be registered synchronously, so that concurrent readers
+    // share one request.
     const known = earlier && (await earlier);
     if (known !== undefined || objectBytes === undefined) return known;
     const isWanted = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;

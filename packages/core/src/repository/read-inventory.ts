@@ -127,7 +127,8 @@ export async function readInventory(
     ...(doubts.length === 0 ? {} : { doubts }),
   };
   if (promise === undefined || lostSpans(whole).length === 0) return whole;
-  // A garbage collection without a grace period may have changed the recorded restorable range and deleted backups during this read.
+  // Garbage collection records the new restorable range, and then deletes backups. Without a grace period, it may have done both during
+  // this read.
   const keys = await listPromises(store, cluster, signal);
   return keys.at(-1) === promise.keys.at(-1)
     ? whole
@@ -309,7 +310,7 @@ class InventoryBuilder {
 
   /**
    * Returns the full snapshots whose manifests the store refuses to return.
-   * @throws EtcdOpsError of the store, if the newest manifest could not be read. Every daemon and most restore plans need that manifest.
+   * @throws EtcdOpsError of the store, if the newest manifest could not be read. Every daemon and most restores need that manifest.
    */
   unavailableFulls({ fulls, manifests }: Listing): UnavailableFull[] {
     const [refusal] = this.#refusals.values();

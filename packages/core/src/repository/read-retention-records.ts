@@ -35,15 +35,15 @@ export interface RetentionRecords {
   marks: StoredRecord<MarkRecord>[];
   /** Records that cannot be read. For an unreadable pin, it is unknown which revision it keeps. */
   damaged: (DamagedEntry & { kind: RetentionRecordKind; modifiedAtMs: number; isOfLaterFormat?: true })[];
-  /** Records that have ended, and that the store could not delete yet (see `endRecord`). */
+  /** Records that no longer apply, but that an object lock still prevents from being deleted (see `endRecord`). */
   ended?: ObjectInfo[];
 }
 
 type Reading = { signal?: AbortSignal | undefined };
 
 /**
- * Reads the pins, holds and marks. Each kind is listed separately, which avoids listing all objects of a large repository. If `kinds` is
- * given, the other kinds are left empty.
+ * Reads the records that control garbage collection: pins, holds and marks. Each kind is listed separately, which avoids listing all
+ * objects of a large repository. If `kinds` is given, only those kinds are read.
  */
 export async function readRetentionRecords(
   store: ObjectStore,
@@ -67,8 +67,9 @@ export async function readListedRecords(
     return kind === 'pin' || kind === 'hold' || kind === 'mark' ? [{ info, kind }] : [];
   });
   const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
-    // Recognise ended records by their size instead of reading them, because an Azure container with object locks keeps thousands of ended
-    // holds. A pin is always read, so that a damaged pin of the same size is not mistaken for an ended one.
+    // A locked record that no longer applies is overwritten with a short placeholder. Recognise placeholders by their size instead of
+    // reading them, because an Azure container with object locks keeps thousands. Pins are always read, so that a damaged pin of that size
+    // is not mistaken for a placeholder.
     const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
@@ -87,8 +88,8 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      // Throw if the store refuses to return a hold or a mark, because garbage collection would delete such a record if it were reported as
-      // unreadable. A pin is reported instead, because only pins get old enough to be archived.
+      // Throw if the store refuses to return a hold or a mark. If it were reported as unreadable, garbage collection would delete it. For a
+      // pin, report the problem instead, because pins live long enough to be moved to archive storage.
       if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
         ...unusableRecord(key, error),
@@ -101,7 +102,7 @@ export async function readListedRecords(
   return records;
 }
 
-/** Returns the complete keys, including the cluster's folder, of the objects in a mark. */
+/** Returns the full object keys, including the cluster's folder, that a garbage collection mark lists for deletion. */
 export function markedKeys({ record }: StoredRecord<MarkRecord>): string[] {
   const prefix = clusterPrefix(record.cluster);
   return record.keys.map((key) => `${prefix}${key}`);

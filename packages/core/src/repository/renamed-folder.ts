@@ -34,7 +34,10 @@ export function formerName(
   return names.at(-1) === cluster && others.every(isOfTimeline) ? names.at(-2) : undefined;
 }
 
-/** Rewrites a record for the folder's current name. This includes the object keys in pins, holds and verification results. */
+/**
+ * Updates a record after its repository folder was renamed, so that it uses the current cluster name. Object keys inside pins, holds and
+ * verification results are updated too.
+ */
 export function inPresentFolder<T extends { cluster: string }>(key: string, record: T): T {
   const cluster = decodeClusterName(key.slice(0, key.indexOf('/')));
   if (cluster === undefined || cluster === record.cluster) return record;

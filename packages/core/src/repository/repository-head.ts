@@ -8,7 +8,7 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inve
 import { readInventory } from './read-inventory.ts';
 import { without } from './planning/plan-restore.ts';
 
-/** The position from which the watcher service resumes capturing when it has only the repository to go by. */
+/** The position at which the watcher service resumes capturing changes, if the repository is its only source of information. */
 export interface RepositoryHead {
   timeline: number;
   /** The revision at the end of the newest contiguous chain. */
@@ -19,7 +19,10 @@ export interface RepositoryHead {
    */
   digest: string | null;
   clusterId: bigint;
-  /** The highest timeline that has begun, which is at least `timeline`. A diverged history starts the next one. */
+  /**
+   * The highest timeline number in use, which is at least `timeline`. If etcd's history diverges from the backups, the new history gets the
+   * next number.
+   */
   newestTimeline: number;
 }
 
@@ -33,10 +36,12 @@ interface HeadObject {
 }
 
 /**
- * Finds the end of the newest contiguous chain, and the digest that shows whether the cluster's history continues from there. The digest
- * comes from the last delta, with one range request and without a decryption key, or from the snapshot's manifest. The chain ends before a
- * delta with a damaged footer, so that the revisions of that delta are captured again. The chain also ends at a gap, because etcd may still
- * have the missing revisions.
+ * Finds the revision at which the newest contiguous backups end, and the digest of that revision. The digest shows whether etcd's history
+ * continues the backups. It comes from the snapshot's manifest or from the final delta, which takes one range request and no decryption
+ * key.
+ *
+ * The search stops before a delta with a damaged footer, so that its revisions are captured again. It also stops at a gap, because etcd may
+ * still have the missing revisions.
  * @returns undefined when the repository has nothing to resume from.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
@@ -49,7 +54,7 @@ export async function repositoryHead(
   return await readInventoryHead(store, inventory, options);
 }
 
-/** Finds the head as `repositoryHead` does, in an inventory that was read already. */
+/** Works like `repositoryHead`, but uses an existing inventory instead of listing the store. */
 export async function readInventoryHead(
   store: ObjectStore,
   inventory: Inventory,
@@ -78,7 +83,10 @@ export async function readInventoryHead(
   }
 }
 
-/** Returns the head of the newest timeline that is not empty. Without a full snapshot, only the deltas show how far capturing got. */
+/**
+ * Returns where the backups end in the newest non-empty timeline (backup history). If that timeline has no full snapshot, its deltas
+ * determine the end.
+ */
 function newestHead(inventory: Inventory): HeadObject | undefined {
   const timeline = inventory.timelines.findLast(({ fulls, deltas }) => fulls.length > 0 || deltas.length > 0);
   if (timeline === undefined) return undefined;
@@ -91,7 +99,8 @@ function newestHead(inventory: Inventory): HeadObject | undefined {
   if (delta !== undefined || fullWithDigest(timeline, chain.to).manifest.lastRevisionDigest !== null) {
     return { timeline, revision: chain.to, delta };
   }
-  // A snapshot that was compacted at its last revision has no rows of that revision, but the delta that ends there has them.
+  // If etcd was compacted at the snapshot's own revision, the snapshot lacks the changes of that revision. The delta that ends at that
+  // revision has them.
   return { timeline, revision: chain.to, delta: timeline.deltas.findLast(({ last }) => last === chain.to) };
 }
 

@@ -7,8 +7,8 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterRecordKey } from './keys/object-key.ts';
 
 /**
- * How long a configuration change that weakens the backups is reported. Turning encryption off is reported longer, because it is seldom
- * intended, unlike a change of recipients or retention.
+ * How long etcd-ops reports a configuration change that weakens the backups. Disabling encryption is reported for longer than a change of
+ * recipients or retention, because it is seldom intended.
  */
 const WEAKENING_MS = { encryption: 7 * 86_400_000, other: 86_400_000 };
 
@@ -23,16 +23,19 @@ export const clusterRecordSchema = lazily(() =>
     cluster: z.string().min(1).max(200),
     clusterId: idField(),
     createdAt: timeField(),
-    /** The configuration with which the newest full snapshot was taken, as the services received it. It is absent in the oldest records. */
+    /**
+     * The configuration with which the newest full snapshot was taken, as the services received it. Early versions of etcd-ops did not
+     * record it.
+     */
     spec: z.record(z.string(), z.unknown()).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
-    /** The NATS installation that last supplied `spec`, and the sequence number of its configuration changes at that time. */
+    /** The NATS installation from which `spec` most recently came, and the sequence number of that configuration update. */
     specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
     /**
-     * The pending retention changes. Each entry is an earlier, longer retention policy that `spec` has replaced without confirmation. It
-     * belongs to the primary store or to a copy `destination`. The earlier policy stays in force from `at` to `until`; a confirmation ends
-     * it by setting `until` to `at`. The entry stays listed as long as the policy in `spec` keeps fewer backups.
+     * The pending retention changes. When `spec` shortens a retention policy without confirmation, the previous policy is stored here. An
+     * entry applies to the primary store, or to the secondary store named by `destination`. The previous policy stays in force from `at` to
+     * `until`. Confirming the change sets `until` to `at`. The entry stays listed as long as the policy in `spec` keeps fewer backups.
      */
     heldRetentions: z
       .array(
@@ -45,20 +48,24 @@ export const clusterRecordSchema = lazily(() =>
           /** Set if an edit has shortened a duration to less than a day. */
           isEdit: z.boolean().exactOptional(),
           /**
-           * Set if the new policy is of a different kind but, under the schedule, keeps backups at least as far back. No warning is shown
-           * then.
+           * Set if the new retention policy is of a different kind, but keeps at least as much history with the current backup schedule. In
+           * that case no warning is shown.
            */
           isLonger: z.boolean().exactOptional(),
         }),
       )
       .exactOptional(),
-    /** When a daemon last found objects deleted or damaged. `what` is `fulls`, `chain` or `records`. */
+    /**
+     * The times at which a daemon most recently found deleted or damaged objects. `what` says which objects: `fulls`, `chain` or `records`.
+     */
     losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
-    /** An age file in base64, with which `init` passes the daemon's encryption key and the notification receivers to additional hosts. */
+    /**
+     * The daemon's encryption key and the notification receivers, as a base64-encoded age file. `init` uses it to set up additional hosts.
+     */
     hostSecrets: z.string().exactOptional(),
     /**
-     * Set by `init` on a host that sends notifications. An additional host that cannot decrypt `hostSecrets` uses it to detect that it is
-     * missing the notification receivers.
+     * Set by `init` if the host sends notifications. An additional host may be unable to decrypt `hostSecrets`. This flag lets that host
+     * detect that it is missing notification receivers.
      */
     hostsNotify: z.boolean().exactOptional(),
     /** Set by `init` on a host that backs up the files of its control plane, so that additional hosts back them up too. */
@@ -66,8 +73,8 @@ export const clusterRecordSchema = lazily(() =>
     /** The recipients that `init --rotate-key` last requested. A change to these recipients is not reported as weakening the backups. */
     rotation: z.object({ at: timeField(), recipients: z.array(z.string()) }).exactOptional(),
     /**
-     * The settings in which `spec` protects less than the earlier configuration `before`. `what` is `encryption`, `recipients`, `retention`
-     * or `destinations`.
+     * The settings in which `spec` gives less protection than the previous configuration (`before`). `what` is `encryption`, `recipients`,
+     * `retention` or `destinations`.
      */
     weakened: z
       .array(
@@ -80,12 +87,12 @@ export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;
 export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
 export type HeldRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
 
-/** Returns the longer retention policies that are still in force because the change to a shorter one is pending. */
+/** Returns the previous retention policies that are still in force, because the change to a shorter policy is pending. */
 export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): HeldRetention[] {
   return heldRetentions.filter(({ at, until }) => until !== at && nowMs < Date.parse(until));
 }
 
-/** Returns the weaker settings that are recent enough to be reported. */
+/** Returns the configuration changes that weakened the backups, and that are recent enough to be reported. */
 export function standingWeakenings({ weakened = [] }: ClusterRecord, nowMs: number): Weakening[] {
   return weakened.filter(
     ({ what, at }) => nowMs - Date.parse(at) < WEAKENING_MS[what === 'encryption' ? what : 'other'],
@@ -99,7 +106,7 @@ export const timelineRecordSchema = lazily(() =>
     kind: z.literal('timeline'),
     timeline: timelineField(),
     clusterId: idField(),
-    /** Rows of this timeline have revisions above this one. */
+    /** All changes in this timeline (backup history) have higher revisions than this value. */
     startedAtRevision: countField(),
     cause: z.enum(['first', 'fork']),
     previousTimeline: timelineField().exactOptional(),

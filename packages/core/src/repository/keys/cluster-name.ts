@@ -33,7 +33,7 @@ export function encodeClusterName(name: string): string {
   return encoded;
 }
 
-/** Caches the last decoded name: a listing repeats one cluster's name up to a hundred thousand times. */
+/** Caches the most recently decoded name, because a listing can repeat the same cluster name 100,000 times. */
 let decoded: { encoded: string; name: string | undefined } = { encoded: '', name: undefined };
 
 /** Returns the name that `encodeClusterName` encodes as exactly `encoded`; undefined when there is none. */

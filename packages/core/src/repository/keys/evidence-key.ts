@@ -15,7 +15,7 @@ export interface ProofKeyFacts {
   verdict: ProofVerdict;
 }
 
-/** The fields in the object key of a `witness` record, which is a member's HashKV response that backups are verified against. */
+/** The fields in the object key of a `witness` record. The record holds a hash from etcd's HashKV call, which is used to verify backups. */
 export interface WitnessKeyFacts {
   cluster: string;
   timeline: number;
@@ -101,7 +101,7 @@ function positionSegment({ timeline, revision }: { timeline: number; revision: n
   return `t${digits(timeline, TIMELINE_DIGITS)}-${digits(revision, REVISION_DIGITS)}`;
 }
 
-/** A verification result as the listing shows it. Its content has not been read. */
+/** A verification result, described only by its entry in the store's listing. Its content has not been read. */
 export interface ProofEntry extends ProofKeyFacts {
   key: string;
 }

@@ -89,7 +89,10 @@ export function fullKey({ cluster, timeline, revision, createdAtMs, codec, encry
   return `${timelinePrefix(cluster, timeline)}full/${name}.db${codecSuffix(codec)}${encryptionSuffix(encryption)}`;
 }
 
-/** Returns the key of a full snapshot's manifest. The manifest is written last, so a snapshot without one counts as unfinished. */
+/**
+ * Returns the key of a full snapshot's manifest. The manifest is written after the snapshot's data, so a snapshot with no manifest is
+ * unfinished.
+ */
 export function manifestKey(key: string): string {
   return `${key}${MANIFEST_SUFFIX}`;
 }
@@ -120,7 +123,7 @@ const LEASES = /^([^/]+)\/t(\d{8})\/lease\/(\d{20})-(\d{13})-([0-9a-f]{8})\.leas
 
 /** Parses an object key; undefined for a key that etcd-ops would never write (a foreign file, which is left alone). */
 export function parseObjectKey(key: string): ParsedKey | undefined {
-  // Fast path for listings of 100,000 names: identify each form by its end before parsing it.
+  // A listing can have 100,000 names. To save time, check the suffix of a name to choose its parser.
   if (key.endsWith('.json')) {
     const parsed = key.includes('/full/') ? parseManifestKey(key) : parseRecordKey(key);
     return parsed ?? parseEvidenceKey(key) ?? parseFactsKey(key) ?? parseRetentionKey(key) ?? parseWriterKey(key);

@@ -41,8 +41,8 @@ export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
 }
 
 /**
- * Returns a timeline's deletion summaries in revision order. A summary is left out if its range lies inside the range of another summary.
- * Adjacent summaries may still overlap.
+ * Returns the summaries of deleted etcd keys in one timeline (backup history), in revision order. A summary is omitted if another summary
+ * covers its whole revision range. Adjacent summaries may still overlap.
  */
 export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
   const own = (all ?? []).filter((entry) => entry.timeline === timeline);
@@ -53,7 +53,9 @@ export function outermostSummaries(all: readonly SummaryEntry[] | undefined, tim
   return outermost;
 }
 
-/** Returns the summaries of the deletions that can still be undone, because the revision before them is restorable. */
+/**
+ * Returns the summaries of etcd key deletions that can still be undone. A deletion can be undone if the revision before it is restorable.
+ */
 export function summariesOfRestorable(
   all: readonly SummaryEntry[] | undefined,
   timeline: number,

@@ -11,7 +11,10 @@ export interface ListingChange {
    * too.
    */
   hasRemovals: boolean;
-  /** Whether a verification has failed, or the backups have changed in any way except by new deltas that continue or merge earlier ones. */
+  /**
+   * Whether a verification has failed, or the backups have changed unexpectedly. The only expected changes are new deltas that continue or
+   * merge existing deltas.
+   */
   isUnusual: boolean;
 }
 
@@ -42,8 +45,8 @@ function kindsOf(keys: readonly string[]): Set<string | undefined> {
 }
 
 /**
- * Returns whether all added deltas are expected ones. A delta is expected if it continues the earlier deltas, or if it looks like a merge
- * of them: it begins and ends exactly where smaller deltas do.
+ * Returns whether all added deltas are expected. A delta is expected if it continues the existing deltas, or if it appears to merge several
+ * of them. A merged delta begins where one smaller delta begins, and ends where another ends.
  */
 function fitIn(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
   const deltas = all.flatMap(({ key }) => {

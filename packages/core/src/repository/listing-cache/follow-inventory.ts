@@ -3,12 +3,15 @@ import type { Inventory } from '../inventory.ts';
 import { readInventory } from '../read-inventory.ts';
 import { ListingCache } from './listing-cache.ts';
 
-/** The maximum age of an inventory that is reused. A limit is needed because a user may take any time to confirm a plan. */
+/**
+ * How long a listing of the backups may be reused. A limit is needed because a user may wait indefinitely before confirming an operation.
+ */
 const REUSED_MS_MAX = 60_000;
 
 /**
- * Returns a reader for a request that needs the inventory several times. The first call lists the whole repository. A later call with
- * `isFresh` lists only the ranges where new objects appear, and a call without it returns the previous result.
+ * Returns a function that reads the inventory (the list of all backups), for requests that need it several times. The first call lists the
+ * whole repository. Later calls return the previous result, unless `isFresh` is set. With `isFresh`, they list the key ranges in which new
+ * objects can appear.
  */
 export function followInventory(
   store: ObjectStore,

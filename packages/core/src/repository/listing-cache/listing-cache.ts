@@ -30,13 +30,13 @@ const RELIST_MS = { perObject: 300, min: 10 * 60_000, max: 6 * 3_600_000 };
 /** A repository with up to this many objects is always listed completely, because that costs less than one more request. */
 const SMALL_OBJECTS_MAX = 200;
 /**
- * The number of already known objects that a partial listing includes again, in order to detect their loss. At the default delta period,
+ * The number of known objects that each partial listing lists again, to detect whether they have disappeared. At the default delta period,
  * this is ten minutes of deltas.
  */
 const END_OBJECTS = 60;
 /**
- * The shortest lifetime of a deletion mark, which is the default grace period of garbage collection. If marks were not listed for longer
- * than this, the cache may have missed a mark and the deletion of its objects.
+ * The minimum lifetime of a deletion mark, the record in which garbage collection announces what it will delete. It equals the default
+ * grace period. If the cache has not listed marks for longer than this, it may have missed a deletion.
  */
 const MARK_LIFE_MS = 15 * 60_000;
 /** The maximum size of the compressed records that are cached for one cluster. Further records are read from the store each time. */
@@ -44,14 +44,14 @@ const RECORD_BYTES_MAX = 2 * 1024 * 1024;
 const RECORD_KINDS = new Set(['manifest', 'proof', 'pin', 'mark', 'promise', 'timeline']);
 /** A cache is dropped when it has not been used for this long, for example because its cluster was removed from the fleet. */
 const UNUSED_MS = 2 * 3_600_000;
-/** When a process starts, its services share one complete listing for this long. */
+/** For this long after a process starts, all services in the process share one complete listing. */
 const START_MS = 60_000;
 
 const CLUSTER_FOLDERS = ['hold', 'mark', 'pin', 'promise', 'proof', 'writer'] as const;
 const PARTS = [...CLUSTER_FOLDERS, 'deleted', 'delta', 'full', 'lease', 'timeline'] as const;
 type Part = (typeof PARTS)[number];
 
-/** The maximum age of each part of the listing, in milliseconds. `others` applies to the parts that are not named. */
+/** The maximum age of each part of the listing, in milliseconds. `others` is the default for parts that have no entry. */
 export type ListingAges = Partial<Record<Part | 'whole', number>> & { others: number };
 
 const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unused: NodeJS.Timeout }>>();
@@ -69,8 +69,8 @@ export function listingCacheOf(store: ObjectStore, cluster: string): ListingCach
 }
 
 /**
- * Returns a view of the store for finding out where the backups end. It lists the newest objects now, and the rest of the listing is at
- * most a minute old.
+ * Returns a cached view of the store that is suitable for finding the newest backup. The newest objects are listed again by this call. The
+ * rest of the listing is at most a minute old.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFreshEnd(store: ObjectStore, cluster: string, signal?: AbortSignal): Promise<ObjectStore> {
@@ -99,14 +99,14 @@ export class ListingCache {
   }
 
   /**
-   * A token for detecting unexpected changes in the repository. It stays the same as long as the only changes are new deltas that continue
-   * or merge earlier deltas.
+   * A token that is replaced whenever the repository changes unexpectedly. New deltas that continue or merge existing deltas are expected,
+   * and do not replace the token.
    */
   get state(): symbol {
     return this.#state;
   }
 
-  /** Whether listing the repository is cheap, because it is small or local. There is then no reason to list it less often. */
+  /** Whether the repository is small or local. Listing it is then cheap, and does not need to be rate-limited. */
   get isCheap(): boolean {
     return this.#isSmall || this.#store.localPath !== undefined;
   }
@@ -125,7 +125,7 @@ export class ListingCache {
     return this.#lastMs('whole') >= timeMs;
   }
 
-  /** Makes the next view list everything, and read its records again. */
+  /** Expires the cache, so that the next call of `view` lists the whole repository and reads the cached records again. */
   expire(): void {
     this.#expiredMs = performance.now();
     this.#records = new Map();
@@ -157,8 +157,9 @@ export class ListingCache {
   }
 
   /**
-   * Checks individual objects against the store. Each check costs a twelfth of the price of a listing. With `deltasFrom`, it also lists the
-   * newest deltas, and occasionally all deltas from that revision on. `state` changes if a difference is found.
+   * Checks individual cached objects against the store. One check costs a twelfth as much as a listing request. If `deltasFrom` is given,
+   * the method also lists the newest deltas, and occasionally all deltas from that revision on. If it finds a difference, the `state` token
+   * changes.
    */
   async probe(keys: readonly string[], deltasFrom: number | undefined, signal: AbortSignal): Promise<void> {
     using _turn = await this.#turn.take(signal);
@@ -259,7 +260,7 @@ export class ListingCache {
     this.#folders.set(Buffer.from(folder).toString(), names);
     if (change.isUnusual) this.#state = Symbol();
     if (change.gone.length > 0) {
-      // Replace the map instead of changing it, so that a read that is still in progress adds its outdated result only to the old map.
+      // Replace the map instead of changing it. A read that is still in progress will then add its outdated result to the discarded map.
       this.#records = new Map(this.#records);
       for (const key of change.gone) this.#records.delete(key);
     }

@@ -4,12 +4,12 @@ import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { parseObjectKey } from '../keys/object-key.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** What was captured after the newest restorable revision, according to the listing. */
+/** Describes backups that are newer than the newest restorable revision, based on the store's listing. */
 export interface CapturedLater {
   /** The timeline and revision at which the restorable history ends. */
   timeline: number;
   revision: number;
-  /** The timeline of the later objects. It is the same timeline, or a newer one that has no full snapshot. */
+  /** The timeline (backup history) of the newer backups. It is either `timeline`, or a later timeline that has no full snapshot. */
   laterTimeline: number;
   /** The highest revision in the names of the later objects. */
   capturedTo: number;
@@ -77,7 +77,7 @@ export function describeLater(later: CapturedLater): string {
   return `${missingRevisionsText(gapFirst, gapLast)}, though later deltas reach revision ${capturedTo}${named}`;
 }
 
-/** Warns that a plan for the newest state ends before what was captured. */
+/** Warns that a restore of the newest backup will omit later revisions, which were captured but cannot be restored. */
 export function laterWarning(later: CapturedLater): Warning {
   const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
   const gap = resumesAt === undefined ? {} : { gapFirst: revision + 1, gapLast: resumesAt - 1 };
@@ -116,7 +116,7 @@ interface Unusable {
   key: string;
   reason: string;
   timeline: number;
-  /** The last revision in its name. */
+  /** The last revision in the object, according to the object's name. */
   to: number;
 }
 

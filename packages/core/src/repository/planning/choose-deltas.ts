@@ -8,9 +8,9 @@ import type { DeltaEntry } from '../inventory.ts';
 export const OBJECT_COST_BYTES = 1024 * 1024;
 
 /**
- * Finds the cheapest sequence of deltas from `from` to `to`, which has few objects and few unneeded bytes. The deltas may overlap, and the
- * caller skips rows that it already has. The choice is deterministic. If two deltas have the same range, the later one is chosen, because
- * it was uploaded to replace an unreadable one.
+ * Finds the cheapest sequence of deltas from `from` to `to`. The cost grows with the number of objects and of bytes. The deltas may
+ * overlap, so the caller must skip changes that it has already read. The choice is deterministic. If two deltas have the same range, the
+ * newer delta is chosen, because it was uploaded to replace an unreadable delta.
  * @returns undefined when there is a gap.
  */
 export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: number): DeltaEntry[] | undefined {
@@ -20,7 +20,7 @@ export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: nu
   // revision and cost.
   const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
-    // The delta may begin anywhere up to the end of the path that it extends.
+    // A delta can extend a path (a sequence of deltas) if no revision is missing between them. They may overlap.
     const before = firstReaching(paths, delta.first - 1);
     if (before === undefined) continue;
     const path = { end: Math.min(delta.last, to), cost: before.cost + delta.bytes + OBJECT_COST_BYTES, delta, before };
@@ -40,7 +40,10 @@ interface DeltaPath {
   before: DeltaPath | undefined;
 }
 
-/** Returns the cheapest path that reaches `revision`. It is the first such path, because costs increase with the ends. */
+/**
+ * Returns the cheapest path (sequence of deltas) that reaches `revision`. The paths ascend by both end revision and cost, so the first
+ * match is the cheapest.
+ */
 function firstReaching(paths: readonly DeltaPath[], revision: number): DeltaPath | undefined {
   return paths[firstIndex(paths.length, (index) => paths[index]!.end >= revision)];
 }

@@ -15,7 +15,10 @@ export interface Chain {
   full: FullEntry;
   /** The lowest restorable revision, which is C, or 1 if etcd was never compacted. */
   from: number;
-  /** D in the rule: the last revision of the contiguous deltas above S, or S if there are none. */
+  /**
+   * The highest restorable revision. It is the end of the contiguous deltas after the full snapshot, or the snapshot's revision if no delta
+   * follows.
+   */
   to: number;
 }
 
@@ -24,8 +27,8 @@ export interface RestorableRange {
   from: number;
   to: number;
   /**
-   * The time by which `from` had been reached, and the last time the cluster was observed in the range. They are absent if no time is
-   * known.
+   * The times of the range. `fromTimeMs` is a time by which the cluster had reached `from`. The other field is the latest time at which the
+   * cluster was observed in the range. An unknown time is absent.
    */
   fromTimeMs?: number;
   toTimeMs?: number;
@@ -38,7 +41,10 @@ export interface Gap {
   after: number;
   /** The revision after the gap; undefined when it has no known end. */
   before: number | undefined;
-  /** The highest revision known to exist in the gap. A delta contains it, but no chain leads to that delta. */
+  /**
+   * The highest revision known to exist in the gap. A delta contains it, but that delta is not connected to a full snapshot by contiguous
+   * deltas.
+   */
   capturedTo?: number;
 }
 
@@ -114,9 +120,9 @@ export function raisesOf(
 }
 
 /**
- * Returns the holes in a timeline, which are the revisions between its restorable ranges. There is also a hole after the last range if
- * later deltas belong to no chain. Revisions that a revision bump skipped never existed, so they are not a hole. promised.ts decides which
- * holes are reported as gaps.
+ * Returns the holes in a timeline (backup history), which are the revisions between its restorable ranges. The final range is also followed
+ * by a hole if there are later deltas that continue no full snapshot. Revisions that a revision bump skipped never existed, so they are not
+ * a hole. promised.ts decides which holes are reported as gaps.
  */
 export function holesOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
   // For each delta, the highest revision in that delta or any earlier one. The deltas are sorted by their first revision.

@@ -59,7 +59,7 @@ export async function requireOneHistory(
 }
 
 /**
- * Returns the lowest revision at which the deltas of a pair differ.
+ * Compares pairs of overlapping deltas, and returns the lowest revision at which two of them differ.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findDivergence(

@@ -11,8 +11,8 @@ export interface Stretch {
 }
 
 /**
- * The history of a cluster across restores. If timeline 2 was restored from revision 500 of timeline 1 (its origin), its lineage has two
- * stretches: timeline 1 up to 500, and timeline 2 above 500.
+ * The history of a cluster across restores, as a list of revision ranges ("stretches"). For example, restoring revision 500 of timeline 1
+ * starts timeline 2. The lineage of timeline 2 then has two stretches: timeline 1 up to revision 500, and timeline 2 above it.
  */
 export interface Lineage {
   inventory: Inventory;
@@ -53,7 +53,9 @@ export function endOf(timeline: TimelineInventory): number {
   return rangesOf(timeline).at(-1)?.to ?? 0;
 }
 
-/** Returns the stretches of a lineage, or a single unbounded stretch for a plain timeline. */
+/**
+ * Returns the revision ranges ("stretches") that make up a history across restores. For a single timeline, it returns one unbounded range.
+ */
 export function stretchesOf(source: TimelineInventory | Lineage): Stretch[] {
   return 'stretches' in source ? source.stretches : [{ timeline: source, after: 0, to: Infinity }];
 }
@@ -63,8 +65,8 @@ export function stretchAt({ stretches }: Pick<Lineage, 'stretches'>, revision: n
 }
 
 /**
- * Returns the newest earlier timeline that has revisions outside the lineage. Those are revisions that a restore discarded, or that belong
- * to another cluster.
+ * Returns the newest earlier timeline (backup history) that has revisions from which the current data does not descend. Such revisions were
+ * discarded by a restore, or belong to another cluster.
  */
 export function timelineLeftOut({ inventory, timeline, stretches }: Lineage): number | undefined {
   const includedTo = (one: TimelineInventory): number => stretches.find((stretch) => stretch.timeline === one)?.to ?? 0;

@@ -71,8 +71,8 @@ function codeOfDamage(
 }
 
 /**
- * Returns an error that names the nearest restorable revisions, and the gap if the revision is in one. `all` includes the timelines that
- * were not searched.
+ * Returns the error for a revision that cannot be restored. The error names the nearest restorable revisions, and the gap that contains the
+ * revision, if any. `all` also includes the timelines (backup histories) that were not searched.
  */
 export function revisionNotRestorable(
   timelines: readonly TimelineInventory[],

@@ -17,7 +17,7 @@ export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from
   const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
   const { merged, others } = splitMerged(sorted);
   const inputs = new DeltaCoverage(others);
-  // A merged delta has the rows of its inputs, so it needs no comparison while they are all there.
+  // A merged delta has the same changes as the deltas that it was made from. While all of those exist, it need not be compared.
   const compared = sorted.filter((delta) => !merged.has(delta) || inputs.reachFrom(delta.first - 1) < delta.last);
   return pairsOf(compared.filter(({ first, last }) => last >= from && first <= to));
 }
@@ -31,8 +31,8 @@ export function findRivals(deltas: readonly DeltaEntry[]): Overlap[] {
 }
 
 /**
- * Returns the overlapping, unmerged deltas ("rivals") that contain the revision of a full snapshot. They all belong to the snapshot's
- * chain, because later deltas may continue any of them.
+ * Returns the overlapping, unmerged deltas ("rivals") that contain the revision of a full snapshot. Later deltas may continue any of them,
+ * so a restore from the snapshot needs them all.
  */
 export function rivalsAt(rivals: readonly Overlap[], revision: number): DeltaEntry[] {
   return rivals.filter((pair) => pair.every(({ first, last }) => first <= revision && revision <= last)).flat();
@@ -59,15 +59,15 @@ export function supersededDeltas(
   return superseded;
 }
 
-/** Returns whether a delta has all revisions of a smaller one, and was captured no earlier. */
+/** Returns whether `larger` contains all revisions of a smaller delta, and was captured at the same time or later. */
 export function contains(larger: DeltaEntry, { first, last, lastObservedMs }: DeltaEntry): boolean {
   const isLarger = larger.first < first || larger.last > last;
   return isLarger && larger.first <= first && larger.last >= last && larger.lastObservedMs >= lastObservedMs;
 }
 
 /**
- * Maps each merged delta to its last input, which is the smallest delta with the same end. If that input no longer exists, the delta is not
- * recognised as merged.
+ * Maps each merged delta to the final delta that went into it. That input is recognised as the smallest delta with the same end. If the
+ * input no longer exists, the merged delta is treated as an ordinary delta.
  */
 export function lastInputs(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
@@ -81,7 +81,7 @@ function splitMerged(sorted: readonly DeltaEntry[]): { merged: Map<DeltaEntry, D
   return { merged, others: sorted.filter((delta) => !merged.has(delta)) };
 }
 
-/** Pairs each delta with the earlier delta that overlaps it furthest. */
+/** Pairs each delta with the earlier delta that reaches furthest into its revision range. */
 function pairsOf(sorted: readonly DeltaEntry[]): Overlap[] {
   const overlaps: Overlap[] = [];
   let farthest: DeltaEntry | undefined;

@@ -24,7 +24,10 @@ export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'time'; timeMs: number; timeline?: number }
-  /** One specific full snapshot, given by its object key or the last part of that key. The name or id of a pin selects the pinned state. */
+  /**
+   * One specific full snapshot, given by its object key or file name. The name or id of a pin (a backup protected from deletion) selects
+   * that backup.
+   */
   | { kind: 'snapshot'; key: string };
 
 export interface RestorePlan {
@@ -39,7 +42,7 @@ export interface RestorePlan {
    * The deltas in the order in which to apply them. They may overlap the snapshot and each other, and rows that already exist are skipped.
    */
   deltas: DeltaEntry[];
-  /** The lease objects of the chain, if any. They are so small that the plan's sizes ignore them. */
+  /** The objects with lease TTLs that the restore needs, if any. They are small, so the size estimates ignore them. */
   leases?: LeaseEntry[];
   bytesToFetch: number;
   /** An estimate of the database size: the size of the snapshot file plus all bytes of the deltas. */
@@ -47,8 +50,8 @@ export interface RestorePlan {
   /** What the operator should know before the restore. */
   warnings: Warning[];
   /**
-   * A time by which `revision` had certainly been reached, which is the earliest known time of this or any later revision. It is absent if
-   * no time is known.
+   * A time by which the cluster had certainly reached `revision`. It is the earliest time recorded for that revision or a later revision,
+   * and is absent if none is recorded.
    */
   latestObservedMs?: number;
 }
@@ -57,18 +60,18 @@ export interface PlanOptions {
   /** The keys of objects that were found to be damaged or missing. The plan avoids them. */
   exclude?: ReadonlySet<string>;
   /**
-   * Makes `latest` select the newest restorable state even if the listing shows that later changes were captured. The plan then has a
-   * warning.
+   * Allows the target `latest` to select the newest restorable revision, even if later changes were captured but cannot be restored. The
+   * restore plan then includes a warning.
    */
   allowOlder?: boolean | undefined;
 }
 
 /**
- * Chooses the objects that restore the target. It prefers the nearest full snapshot at or below the target, plus deltas, because the leases
- * at the target are then known. Otherwise it uses a later snapshot without its later rows.
+ * Chooses the backup objects from which to restore the target. It prefers the nearest full snapshot at or below the target, plus deltas,
+ * because these show which leases existed at the target. Otherwise it uses a later snapshot, and removes the changes after the target.
  *
- * This function does not read the store, so it resolves a time only to the end of a delta, by object names. `resolveTime` reads the times
- * inside a delta.
+ * This function does not read the store. It resolves a time from object names, so the result is precise only to the end of a delta.
+ * `resolveTime` is more precise, because it reads the times inside a delta.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE (which name the alternatives),
  * STORE_NOT_FOUND for an unknown snapshot.
  */
@@ -82,9 +85,9 @@ export function planRestore(inventory: Inventory, named: RestoreTarget, options:
 }
 
 /**
- * Replaces a plan that needs objects marked for deletion. The new plan must restore the same revision of the same timeline, from objects
- * that are not marked and have not failed verification. If there is no such plan, the original is kept, and a `hold` record protects its
- * objects while they are read.
+ * If a restore plan needs objects that garbage collection has marked for deletion, looks for an alternative plan. The alternative must
+ * restore the same revision of the same timeline, from objects that are unmarked and have not failed verification. If there is none, the
+ * original plan is used, and a `hold` record protects its objects while they are read.
  */
 function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
@@ -221,9 +224,9 @@ function planAt(
 }
 
 /**
- * Returns whether a full snapshot has outdated etcd users and roles. This can happen to an interim snapshot, which is built from an older
- * snapshot and deltas, because deltas hold no users or roles. Its revision may be higher than that of a snapshot taken from the cluster,
- * while its users are older.
+ * Returns whether a full snapshot has outdated etcd users and roles. An interim snapshot is built from an older snapshot and deltas, and
+ * deltas contain no users or roles. An interim snapshot can therefore have a higher revision than a snapshot taken from the cluster, but
+ * older users.
  */
 function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;
@@ -286,7 +289,7 @@ function buildPlan(
   };
 }
 
-/** Returns a time by which the revision of a plan had been reached, as far as names and manifests show it. */
+/** Returns a time by which the cluster had reached the revision to restore. Only object names and manifests are consulted. */
 export function timeFromListing(
   timeline: TimelineInventory,
   { full, deltas, revision }: Pick<RestorePlan, 'full' | 'deltas' | 'revision'>,
@@ -297,7 +300,7 @@ export function timeFromListing(
   return isExact ? endMs : earliestTimeReached(timeline, revision);
 }
 
-/** The earliest known time at which a revision or a later one had been reached. */
+/** Returns the earliest recorded time at which the cluster was at or above a revision. */
 function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: number): number | undefined {
   const behind = [
     ...fulls.filter((full) => full.revision >= revision).map(reachedMsOf),

@@ -11,7 +11,8 @@ export function foldsIn({ first, last }: Span, { revision }: Pick<LeaseEntry, 'r
 }
 
 /**
- * Returns the lease objects of a chain from the full snapshot at `from` up to `to`, in order, except those that its deltas already contain.
+ * Returns, in order, the lease objects (files of lease TTLs) that are needed to restore revision `to` from the full snapshot at `from`.
+ * Lease objects whose records are already in the deltas are omitted.
  */
 export function plannedLeases(
   { leases = [] }: Pick<TimelineInventory, 'leases'>,

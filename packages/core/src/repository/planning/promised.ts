@@ -13,9 +13,10 @@ import { unknownSpans } from './unavailable-fulls.ts';
 const ENTRIES_MAX = 4_000;
 
 /**
- * Returns the gaps: the revisions that should be restorable but are not. All code uses this one definition. A revision should be restorable
- * if it is pinned, lies in the range that garbage collection or a copy has recorded (the `promise` record), or was captured after that
- * record. Without the record, every revision from the oldest restorable one on should be restorable.
+ * Returns the gaps, which are the revisions that should be restorable but are not. All code uses this definition. Garbage collection and
+ * copies record the restorable range in a `promise` record. A revision should be restorable if it is in that range, was captured after the
+ * record was written, or is pinned against deletion. If there is no record, all revisions since the oldest restorable revision should be
+ * restorable.
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])
@@ -46,8 +47,8 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
 }
 
 /**
- * Returns whether a span is exactly the revisions that a bump skipped. Versions up to 0.9 mistook some of these spans for gaps, and
- * recorded them in the restorable range.
+ * Returns whether a revision range is exactly what a revision bump skipped during a restore. Versions up to 0.9 recorded some of these
+ * ranges as restorable, and so mistook them for gaps.
  */
 function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): boolean {
   const found = timelines.find((one) => one.timeline === timeline);

@@ -50,7 +50,7 @@ export async function resolveTime(
   const locked: string[] = [];
   for (const timeline of timelinesAt(timelines, timeMs)) {
     seen.set(timeline.timeline, await readTimes(store, timeline, timeMs, { ...options, locked }));
-    // Once a timeline has a revision at or before that time, older timelines need not be read.
+    // Stop at the newest timeline (backup history) that has a revision at or before the requested time. Older timelines are not needed.
     if (seen.get(timeline.timeline)!.some(({ observedMs }) => observedMs <= timeMs)) break;
     if (timeline.fulls.some((full) => reachedMsOf(full) <= timeMs)) break;
   }
@@ -95,9 +95,9 @@ async function planWithTimes(
 }
 
 /**
- * Sets the time of a plan from the timestamps in its backup objects, as is done for a plan that targets a revision. A plan that targets a
- * time otherwise carries the last observation before the requested time. That observation is earlier if the cluster stayed at the same
- * revision.
+ * Sets the time in a restore plan from the timestamps in its backup objects. Plans that target a revision get their time this way. Without
+ * this step, a plan that targets a time would carry the last observation before the requested time. The two times differ if the cluster
+ * stayed at the same revision for a while.
  */
 export async function withTimeOfObjects(
   store: ObjectStore,

@@ -6,7 +6,7 @@ import type { DeltaEntry, TimelineInventory } from '../inventory.ts';
 import { describeGap, timeNotRestorable } from './not-restorable.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** A revision that had certainly been reached at a time. */
+/** A revision, and a time by which the cluster had certainly reached it. */
 export interface TimePoint {
   revision: number;
   timeMs: number;
@@ -27,11 +27,14 @@ export interface ResolvedTime {
   /** Time by which that revision had certainly been reached. */
   observedMs: number;
   /**
-   * Set if later revisions, up to this one, may also have existed at the requested time. Their individual times were not recorded. It is
-   * only known that all of them existed at `timeMs`.
+   * Set if the cluster may have been at a later revision at the requested time. The field gives the highest candidate. The times of the
+   * individual candidates were not recorded, but all of them existed by this field's `timeMs`.
    */
   uncertainTo?: { revision: number; timeMs: number };
-  /** A newer timeline that had begun by the requested time, but has no revision that is known to be that old. */
+  /**
+   * A newer timeline (backup history) that was skipped. It had begun by the requested time, but none of its revisions is known to have
+   * existed by then.
+   */
   fellBackFrom?: number;
   /** Encrypted deltas that may contain more precise times, but that none of the given identities can decrypt. */
   undecryptedDeltas?: string[];
@@ -158,7 +161,7 @@ function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]):
       .map(({ last, lastObservedMs }) => ({ revision: last, timeMs: lastObservedMs, kind: 'end' as const })),
     ...timeline.fulls.map((full) => ({ revision: full.revision, timeMs: reachedMsOf(full), kind: 'file' as const })),
   ];
-  // A stable sort: of points with the same revision and time, the most informative one stays first.
+  // The sort is stable. If several points have the same revision and time, the most informative point stays first.
   points.sort((left, right) => left.revision - right.revision || left.timeMs - right.timeMs);
   const known: TimePoint[] = [];
   let latest = 0;

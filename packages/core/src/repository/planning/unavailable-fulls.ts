@@ -1,6 +1,6 @@
-// Handles full snapshots whose manifests the store refuses to return. The inventory lists them outside its timelines, and it is unknown
-// whether their revisions can be restored. So those revisions are not reported as a gap, retention keeps their deltas, and a plan for them
-// fails with the store's error.
+// Handles full snapshots whose manifests the store refuses to return. The inventory lists these snapshots separately, because it is unknown
+// whether their revisions can be restored. Such revisions are not reported as a gap, and retention keeps their deltas. An attempt to
+// restore them fails with the store's error.
 import { restorableRanges } from './coverage.ts';
 import type { Inventory, UnavailableFull } from '../inventory.ts';
 import { subtract, type Span } from './spans.ts';
@@ -15,7 +15,7 @@ export function unknownSpans(inventory: Inventory): Span[] {
   return subtract(spans, restorableRanges(inventory));
 }
 
-/** Returns the revisions between the readable snapshots before and after an unavailable one. */
+/** Returns the revision range around a snapshot whose manifest cannot be read. The range is bounded by the nearest readable snapshots. */
 function spanOf({ timelines }: Inventory, { timeline, revision }: UnavailableFull): Span {
   const { fulls = [], deltas = [] } = timelines.find((one) => one.timeline === timeline) ?? {};
   const next = fulls.find((full) => full.revision >= revision);

@@ -50,8 +50,8 @@ export function damageOf(chains: readonly ProofRecord[], objects: readonly { key
 }
 
 /**
- * Groups suspect objects by reason for display, because one difference may affect thousands of deltas. In each group, `key` names the first
- * object and the number of further ones.
+ * Groups suspect objects by reason for display, because one mismatch may affect thousands of deltas. The `key` of a group names its first
+ * object, and says how many more objects it has.
  */
 export function groupDoubts(doubts: readonly Doubt[]): Doubt[] {
   return doubtsByReason(doubts).map(({ key, others, reason }) => ({
@@ -66,9 +66,9 @@ export function doubtsByReason(doubts: readonly Doubt[]): (Doubt & { others: num
 }
 
 /**
- * Maps each unreliable object to the reason: the listing shows that it is damaged, a read found damage, or it failed verification. An
- * unreliable object never replaces another object, and is never the source of a derived snapshot. For deltas that contradict each other,
- * see overlaps.ts.
+ * Maps each unreliable object to the reason why it is unreliable: the listing or a read showed damage, or a verification failed. An
+ * unreliable object never replaces another object, and is never used to build a new snapshot. For deltas that contradict each other, see
+ * overlaps.ts.
  */
 export function unusableObjects({ damaged = [], doubts = [] }: Partial<Inventory>): Map<string, string> {
   return new Map([...damaged, ...doubts].map(({ key, reason }) => [key, reason]));
@@ -108,7 +108,7 @@ function agrees(left: ProofRecord, right: ProofRecord): boolean {
   );
 }
 
-/** Returns the newest check of each snapshot. A check that could not compare anything does not replace an earlier one. */
+/** Returns the newest consistency check of each snapshot. A check that could not compare anything does not override an earlier result. */
 function newestOfEach(edges: readonly ProofRecord[]): ProofRecord[] {
   const newest = new Map<string, ProofRecord>();
   for (const edge of edges) {

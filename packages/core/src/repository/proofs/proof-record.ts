@@ -11,8 +11,8 @@ import {
 import { lazily } from '../../base/lazily.ts';
 
 /**
- * The two kinds of verification. `edge` is a consistency check, which compares the rows of a full snapshot with the deltas before it.
- * `chain` is a test restore, which rebuilds a chain and hashes it as etcd does.
+ * The two kinds of verification. `edge` is a consistency check, which compares the key changes in a full snapshot with the deltas before
+ * it. `chain` is a test restore, which rebuilds the database from a snapshot and its deltas, and hashes it as etcd does.
  */
 export const PROOF_KINDS = ['edge', 'chain'] as const;
 export type ProofKind = (typeof PROOF_KINDS)[number];
@@ -30,11 +30,11 @@ const keyField = lazily(() => z.string().min(1).max(1_000));
 const comparisonField = lazily(() =>
   z.object({
     with: z.enum(['full', 'witness', 'cluster']),
-    /** The key of the object that the chain was compared with. It is absent for a comparison with the running cluster. */
+    /** The key of the backup object that the test restore was compared with. It is absent for a comparison with the running cluster. */
     key: keyField().exactOptional(),
     revision: revisionField(),
     compactRevision: compactField(),
-    /** The HashKV of that object or of the cluster. */
+    /** The expected HashKV, which comes from the object named by `key` or from the running cluster. */
     expected: hashField(),
     /** HashKV of the rebuilt chain; absent when it was not computed. */
     found: hashField().exactOptional(),
@@ -51,7 +51,10 @@ const differenceField = lazily(() =>
     rule: reasonField(),
     /** The delta that contains the revision. */
     delta: keyField().exactOptional(),
-    /** The RevisionDigest of the revision's rows in the snapshot and in the delta. It is null on a side that has no such rows. */
+    /**
+     * The RevisionDigest of the revision's changes in the snapshot. The corresponding digest for the delta follows. A digest is null if its
+     * object has no changes for the revision.
+     */
     fullDigest: sha256Field().nullable(),
     deltaDigest: sha256Field().nullable(),
   }),
@@ -78,7 +81,7 @@ const outcomeField = lazily(() =>
         isChecked: z.literal(true).exactOptional(),
       })
       .exactOptional(),
-    /** Why no etcd was started, although one is installed. */
+    /** Why the test restore did not start etcd on the restored database, although an etcd binary is installed. */
     notRehearsed: reasonField().exactOptional(),
     failure: z.object({ step: z.enum(['quota', 'boot', 'write', 'check']), problem: reasonField() }).exactOptional(),
   }),
@@ -94,7 +97,7 @@ export const proofRecordSchema = lazily(() =>
     verdict: z.enum(PROOF_VERDICTS),
     cluster: z.string().min(1).max(200),
     timeline: timelineField(),
-    /** The full snapshot that was checked for consistency, or with which the chain begins. */
+    /** The full snapshot that was checked for consistency, or from which the test restore started. */
     full: keyField(),
     /**
      * The compared revisions, both inclusive. For a test restore, they are the revisions that the chain restores. The range is empty if
@@ -113,11 +116,14 @@ export const proofRecordSchema = lazily(() =>
     databaseBytes: countField().exactOptional(),
     /** The hash comparisons of a test restore. */
     comparisons: z.array(comparisonField()).max(1_000).exactOptional(),
-    /** For a test restore that passed: the highest revision that a hash from the cluster confirmed. It is absent in older records. */
+    /**
+     * For a test restore that passed: the highest revision that a hash from the cluster confirmed. Older versions of etcd-ops did not
+     * record it.
+     */
     provenTo: revisionField().exactOptional(),
     /**
-     * The result of trying to recover a cluster from the backups. It is set only for the chain with the newest verified state. A failure
-     * here makes the test restore fail.
+     * The result of trying to recover a cluster from the backups. It is set only for the test restore with the newest verified state. If
+     * the recovery fails, the test restore fails too.
      */
     outcome: outcomeField().exactOptional(),
     /** For an inconclusive result: set if this process could not read the objects, for example because it had no decryption key. */
@@ -128,7 +134,10 @@ export const proofRecordSchema = lazily(() =>
     difference: differenceField().exactOptional(),
     /** For a failed consistency check: the deltas that were compared. */
     deltaKeys: z.array(keyField()).max(10_000).exactOptional(),
-    /** The number of leases whose TTL differs between the deltas and the snapshot. This is worth investigating, but no row is wrong. */
+    /**
+     * The number of leases whose TTL differs between the deltas and the snapshot. A difference is worth investigating, but does not affect
+     * keys or values.
+     */
     leasesDiffering: countField().exactOptional(),
     /** Why the verification failed or was inconclusive. */
     problem: reasonField().exactOptional(),

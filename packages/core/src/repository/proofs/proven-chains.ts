@@ -7,7 +7,7 @@ import type { ProofRecord, StoredProof } from './proof-record.ts';
  * snapshot, from a running member, or from a stored HashKV response (a `witness` record).
  */
 export interface ProvenChain extends StoredProof {
-  /** Last confirmed revision; the chain may continue after it. */
+  /** The highest revision that a hash from the cluster confirmed. The backups may continue after it. */
   provenTo: number;
 }
 
@@ -44,7 +44,10 @@ export async function findProvenChains(
   return found.flat().toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
 }
 
-/** Returns the record, with its verdict changed from `ok` to `open` if the chain was not compared with any data from the cluster. */
+/**
+ * Returns the record of a test restore. If the restored data was not compared with any data from the cluster, the verdict is changed from
+ * `ok` to `open` (inconclusive).
+ */
 export async function downgradeIfUnconfirmed(
   record: ProofRecord,
   isOfClusterFull: IsClusterFull,
@@ -55,8 +58,8 @@ export async function downgradeIfUnconfirmed(
 }
 
 /**
- * Returns the last revision of a chain that a hash from the cluster confirmed, or undefined. Older records do not contain this revision,
- * and may have mistaken derived snapshots for snapshots from the cluster.
+ * Returns the highest revision of a test restore that a hash from the cluster confirmed, or undefined. Older versions of etcd-ops did not
+ * record this revision. They may also have mistaken snapshots built from other backups for snapshots taken from the cluster.
  */
 async function findProvenEnd(
   { verdict, provenTo, comparisons = [] }: ProofRecord,

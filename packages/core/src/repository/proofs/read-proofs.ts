@@ -43,7 +43,8 @@ export interface Proofs {
   /** The failed consistency checks, and the other checks in the same timelines, newest first. */
   edges: StoredProof[];
   /**
-   * The chains that passed a test restore, most recently tested first. Retention keeps the first chain whose full snapshot still exists.
+   * The backup chains (full snapshots with their deltas) that passed a test restore, most recently tested first. Retention keeps the most
+   * recently tested chain whose full snapshot still exists.
    */
   provenChains: ProvenChain[];
   /** The first of `provenChains`. */
@@ -51,8 +52,8 @@ export interface Proofs {
   /** The duration of the newest test restore, whatever its verdict. */
   restoreMs?: number;
   /**
-   * The time from the start of a restore until etcd accepted a write, in the newest test that started an etcd. It is absent after a later
-   * failure.
+   * The time from the start of a restore until etcd accepted a write, as measured by the newest test restore that started etcd. It is
+   * absent if a later test failed.
    */
   recovery?: { recoveryMs: number; measuredAt: string };
   /** All stored verification results, newest first, if there are any. */
@@ -110,7 +111,8 @@ export async function readProofs(
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
   const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
   const outcomes = all.filter(({ record }) => record.outcome !== undefined);
-  // An `outcome` says whether the cluster as a whole can be recovered, so ignore a failed outcome once there is a newer one.
+  // An `outcome` describes whether the whole cluster can be recovered, not one backup. A failed outcome is therefore ignored once a newer
+  // outcome exists.
   const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
@@ -150,8 +152,8 @@ function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
 }
 
 /**
- * Returns a function that checks whether a snapshot came from the cluster, and reads each manifest at most once. A missing or damaged
- * snapshot does not count.
+ * Returns a function that checks whether a snapshot was taken directly from the cluster. That function reads each manifest at most once,
+ * and returns false for a missing or damaged snapshot.
  */
 function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
@@ -258,7 +260,10 @@ export async function readProof(
   return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
 }
 
-/** Lists the hashes recorded from etcd, optionally from a revision on, by timeline and then by revision. It does not read the records. */
+/**
+ * Lists the hashes recorded from etcd, sorted by timeline (backup history) and then by revision. The list can start at a given revision.
+ * The records are not read.
+ */
 export async function listWitnesses(
   store: ObjectStore,
   cluster: string,

@@ -8,10 +8,10 @@ import { writeProof } from './read-proofs.ts';
 import { isLiveWriter, readWriters } from '../writers/read-writers.ts';
 
 /**
- * Records damage that was found during a read, by storing a failed test restore for the affected chain. As a result, later inventories list
- * the object as unusable, and `status` warns. The daemon also takes a full snapshot if the newest state is affected. Nothing is written if
- * no daemon is active, because only a daemon would repair the repository. Errors are ignored, because the caller reports the damage itself
- * and may have no write permission.
+ * Records damage that was found while reading a backup, by storing it as a failed test restore. The object is then treated as unusable, and
+ * `status` shows a warning. If the newest backup is affected, the daemon also takes a full snapshot. Nothing is written if no daemon is
+ * active, because only a daemon would repair the repository. Errors are ignored, because the caller reports the damage itself and may have
+ * no write permission.
  */
 export async function recordDamage(
   store: ObjectStore,
@@ -60,9 +60,9 @@ interface BrokenChain {
 }
 
 /**
- * Assigns each newly damaged object to the full snapshot whose chain it breaks. Only the newest test restore record of a snapshot is used,
- * and it can name one object. So only the first damaged delta of a chain is recorded, and nothing is recorded if an earlier delta is
- * already known to be damaged.
+ * Assigns each newly damaged object to the full snapshot whose restores it breaks. Readers use only the newest test restore record of a
+ * snapshot, and a record can name only one object. For each snapshot, this function therefore records only the earliest damaged delta, and
+ * only if no earlier delta is already known to be damaged.
  */
 function brokenChains(
   { fulls, deltas }: TimelineInventory,

@@ -22,7 +22,10 @@ export const witnessRecordSchema = lazily(() =>
       /** -1: the member was never compacted. */
       compactRevision: z.union([z.literal(-1), countField()]),
       hash: z.int().min(0).max(0xffff_ffff),
-      /** `compaction`: etcd had computed it during a compaction, so the request cost nothing; `scan`: etcd read all rows for it. */
+      /**
+       * How etcd obtained the hash. With `compaction`, it reused the hash from a compaction, at no extra cost. With `scan`, it read all key
+       * versions.
+       */
       source: z.enum(['compaction', 'scan']),
       askedAt: timeField(),
     })
