@@ -11,9 +11,12 @@ import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 // their code with recoveries, which are not.
 
 const MIB = 1024 * 1024;
-/** The target time for which writing one piece keeps the disk busy. It is a quarter of etcd's heartbeat interval. */
+/**
+ * Data is written in pieces, with a sync after each piece. This is the target duration of one piece: a quarter of etcd's heartbeat
+ * interval.
+ */
 const PIECE_MS = 25;
-/** The smallest piece of data between two syncs. It equals the size of one write by the callers. */
+/** The minimum amount of data to write between two syncs. Callers write this much at a time. */
 export const PIECE_BYTES_MIN = MIB;
 /**
  * The largest piece of data between two syncs. A cloud volume slows down abruptly when its burst credits run out. Even at 30 MB/s, a piece
@@ -21,13 +24,15 @@ export const PIECE_BYTES_MIN = MIB;
  */
 const PIECE_BYTES_MAX = 8 * MIB;
 /**
- * The largest factor by which a piece may exceed the previous one. Growth is slow because one fast sync does not prove a fast disk: the
- * kernel may have just flushed the data by itself.
+ * The maximum factor by which the amount of data between two syncs may grow from one sync to the next. It is small because one fast sync
+ * does not prove that the disk is fast. The kernel may have just flushed the data by itself.
  */
 const PIECE_GROWTH_MAX = 1.25;
 /** The pause for each millisecond of I/O. With this ratio, a job uses 40 % of a slow disk's time. */
 const REST_RATIO = 1.5;
-/** The speed (400 MB/s) from which a disk is not throttled. Only the time that a transfer takes beyond this speed causes a pause. */
+/**
+ * Disks of at least this speed (400 MB/s) are not throttled. A slower transfer causes a pause in proportion to the extra time that it took.
+ */
 const FAST_BYTES_PER_MS = 400_000;
 /** The longest pause. Pauses cannot be aborted, so this is also the longest delay of a cancellation. */
 const REST_MS_MAX = 500;
@@ -47,7 +52,7 @@ const countBlocksRead = (): number => process.resourceUsage().fsRead;
 
 /** The I/O throttle for one job's use of local disks. */
 export class DiskPace {
-  /** While this returns true, the job uses the largest pieces and does not pause. */
+  /** While this returns true, the job does not pause, and writes the maximum amount of data between syncs. */
   isHurried = (): boolean => false;
   readonly #clock: Clock;
   readonly #blocksRead: () => number;
@@ -81,7 +86,10 @@ export class DiskPace {
     return this.#restedMs;
   }
 
-  /** Syncs a file that has `bytes` of new data, and uses the duration to set the size of the next piece and the next pause. */
+  /**
+   * Syncs a file that has `bytes` of new data. The duration of the sync determines the next pause, and how much is written before the next
+   * sync.
+   */
   async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
     const { ms } = await this.#transfer(() => file.datasync(), bytes);
     const fitting = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
@@ -136,7 +144,7 @@ export function currentPace(): DiskPace | undefined {
   return isRecovery() ? undefined : paces.getStore();
 }
 
-/** Caches for each open file whether etcd is known not to use its disk. */
+/** Caches, for each open file, whether the file is on a disk that etcd is known not to use. */
 const isOnOtherDisk = new WeakMap<object, boolean>();
 
 /** Returns the throttle of the current job, unless etcd is known not to use the file's disk. */

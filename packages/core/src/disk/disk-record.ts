@@ -1,5 +1,6 @@
-// Reads the record of which directories etcd uses. `init` writes it as root, because the daemon's systemd unit hides other processes. The
-// record is a separate file next to the settings, because earlier releases reject unknown settings.
+// Reads the file that records which directories etcd uses. The daemon cannot find them itself, because its systemd unit hides other
+// processes. So `init`, which runs as root, records them. They are not stored in the settings file, because earlier releases reject unknown
+// settings.
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { z } from 'zod';

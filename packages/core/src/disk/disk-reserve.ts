@@ -38,8 +38,8 @@ const MARGIN_BYTES = 16 * MIB;
  */
 const SHARE_OF_MEMORY = 0.5;
 /**
- * The threshold at which a disk is critically full. If no more than this much of the reserved disk space is left, another program is
- * filling the disk.
+ * The threshold at which a disk is critically full, as a part of the reserved disk space. If the free space falls to this level, another
+ * program is filling the disk.
  */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
@@ -59,13 +59,13 @@ export interface Write {
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
   /**
-   * Returns the size of the existing files that count against the same limit as this write. Measuring reads directories, so it is done only
-   * if the write would use the reserved disk space, or goes to a tmpfs.
+   * Returns the size of the existing files that share a size limit with this write. Measuring them requires reading directories, so it is
+   * done only if the write would use the reserved disk space, or goes to a tmpfs.
    */
   heldBytes: () => number;
 }
 
-/** Describes a write that was rejected for lack of space. All sizes include the existing files that count against the same limit. */
+/** Describes a write that was rejected for lack of space. All sizes include the existing files that share a size limit with the write. */
 export interface Shortage extends FreeSpace {
   neededBytes: number;
   usableBytes: number;
@@ -74,7 +74,7 @@ export interface Shortage extends FreeSpace {
   isMemoryLimited: boolean;
   /** Set if the write exceeds the limit of a pod's volume, and not the space on the disk. */
   limit?: PodLimit;
-  /** The number of other jobs in the pod, if the write would fit without them. */
+  /** The number of other jobs in the pod. It is set only if the write would fit without their files. */
   crowdedBy?: number;
 }
 
@@ -87,8 +87,8 @@ export async function readFreeSpace(directory: string): Promise<FreeSpace> {
 }
 
 /**
- * Adds the size of the reserved disk space to a disk's measurements. The reserved space is at least two WAL files. When a snapshot is
- * written it is at least one WAL file, because the snapshot is deleted soon.
+ * Returns a disk's measurements together with the size of its reserved space. That space is normally large enough for at least two WAL
+ * files. While a snapshot is written, the minimum is one WAL file, because the snapshot is deleted soon.
  */
 export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
@@ -99,15 +99,15 @@ export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind
 }
 
 /**
- * Returns the space to keep free for one WAL file. On a tiny disk, a share of its size is kept instead, unless etcd is known to use that
- * disk.
+ * Returns the space to keep free for one WAL file. On a tiny disk that etcd is not known to use, the result is a share of the disk's size
+ * instead.
  */
 function walSpaceBytes({ totalBytes }: DiskSpace, folder: string): number {
   const shareBytes = totalBytes * WAL_SPACE.shareMax;
   return shareBytes < WAL_SPACE.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;
 }
 
-/** Returns whether so little of the reserve is left that an etcd on this disk may soon fail. */
+/** Returns whether so little of the reserved disk space is left that an etcd on this disk may soon fail. */
 export function isCriticallyFull({ freeBytes, reserveBytes }: FreeSpace): boolean {
   return freeBytes <= Math.min(reserveBytes * CRITICAL.share, CRITICAL.bytesMax);
 }
@@ -119,7 +119,7 @@ export async function freeUpSpace(directory: string, bytes: number): Promise<Fre
 }
 
 export interface WriteVerdict {
-  /** At least this much more would fit after the write. */
+  /** A lower bound of the number of bytes that could still be written after this write. */
   leftBytes: number;
   /** Set if the write is rejected. */
   shortage?: Shortage;
@@ -135,7 +135,7 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const leftBytes = space.freeBytes - reserveBytes - bytes;
   if (leftBytes >= 0 && !usesMemory) return { leftBytes };
 
-  // Add the existing files under the same limit back to the free space. Otherwise the limit would shrink as those files grow.
+  // Count the existing files that share this write's limit as free space. Otherwise the limit would shrink as those files grow.
   const heldBytes = write.heldBytes();
   const freeBytes = space.freeBytes + heldBytes;
   const neededBytes = bytes + heldBytes;

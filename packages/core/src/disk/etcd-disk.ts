@@ -1,6 +1,6 @@
-// Determines which disks of this host etcd uses. If etcd does not use a disk, the safeguards for that disk are turned off. So that answer
-// requires complete information: either this process can see all other processes, or `init` has recorded etcd's directories and etcd still
-// uses them.
+// Determines which disks of this host etcd uses. The safeguards are turned off for a disk that etcd does not use, so a disk is reported as
+// unused only if that is certain. It is certain if this process can see all other processes, or if etcd still uses the directories that
+// `init` recorded.
 import { statSync } from 'node:fs';
 import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
@@ -25,7 +25,7 @@ const SURVEY_MS = 60_000;
 type Answer = 'yes' | 'no' | 'unknown';
 type FileSystem = Pick<Mount, 'device' | 'type'>;
 
-/** The result of reading the mounts, the file locks and the record of `init` once. */
+/** A snapshot of the mounts, the file locks, and the etcd directories that `init` recorded. */
 interface Survey {
   root: string;
   atMs: number;
@@ -34,7 +34,7 @@ interface Survey {
   certain: FileSystem[];
   /** The file systems that an etcd may use, or may use again later. */
   possible: FileSystem[];
-  /** All file systems that were ever `certain`. They are remembered because etcd holds no lock while it restarts. */
+  /** All file systems that a running etcd has been seen to use. They are remembered because etcd holds no lock while it restarts. */
   seen: Map<string, FileSystem>;
   /** Whether `possible` is complete, so that no etcd can be using any other file system. */
   isComplete: boolean;
@@ -81,8 +81,8 @@ export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
 }
 
 /**
- * Returns whether a file system shares storage with a file system of etcd. `partsOf` maps a device to the storage to compare, such as its
- * physical disks, or to undefined if that storage is unknown.
+ * Returns whether a file system shares storage with a file system that etcd uses. `partsOf` returns the storage behind a device, such as
+ * its physical disks, or undefined if that is unknown.
  */
 function compareWithEtcd(
   own: FileSystem | undefined,
@@ -100,8 +100,8 @@ function compareWithEtcd(
 }
 
 /**
- * Returns whether etcd still uses the recorded directories, by checking for its file locks. The directories may still exist after etcd has
- * moved to another disk, but they are then not locked.
+ * Returns whether etcd still uses the recorded directories, by checking for its file locks. After etcd has moved to another disk, the old
+ * directories may still exist, but their files are not locked.
  */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;

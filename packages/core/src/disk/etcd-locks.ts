@@ -6,7 +6,7 @@ import { hostPath, readHostFile } from './mounts.ts';
 
 /** Matches the names of processes that run etcd, including programs that embed it. */
 export const ETCD_PROGRAM = /^(?:etcd(?!ctl|utl|-ops)|k3s|microshift)/;
-/** The member name of the temporary etcd that a test restore or `at` starts. Its disk needs no protection. */
+/** The member name of the temporary etcd that a test restore or the `at` command starts. That etcd's disk needs no protection. */
 export const SCRATCH_MEMBER = 'rehearsal';
 /** The ID of the PID namespace outside all containers (`PROC_PID_INIT_INO` in Linux). */
 const HOST_PIDS = 'pid:[4026531836]';

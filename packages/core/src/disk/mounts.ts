@@ -57,8 +57,8 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /**
- * Finds the mount that contains a path. The path must have no symbolic links. Mounts that are hidden by a later mount over one of their
- * parent directories are ignored.
+ * Finds the mount that contains a path. The path must have no symbolic links. A mount is ignored if a later mount on one of its parent
+ * directories hides it.
  */
 export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
   const around = mounts

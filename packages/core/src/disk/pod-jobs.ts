@@ -21,7 +21,10 @@ export interface PodJob {
 const currentJob = new AsyncLocalStorage<PodJob>();
 /** The jobs that use disk space or memory. */
 const activeJobs = new Set<PodJob>();
-/** The job that has restarted. Only one job may restart at a time, because two would exceed the limit together again. */
+/**
+ * The job that is being retried after it ran out of space or memory. Only one job is retried at a time, because two could exceed the pod's
+ * limit again.
+ */
 let retryingJob: PodJob | undefined;
 
 /**

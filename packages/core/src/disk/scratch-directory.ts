@@ -15,14 +15,14 @@ const MARKER = 'etcd-ops-compact.json';
 const POLL_MS = 100;
 const HEARTBEAT_MS = 30_000;
 /**
- * A temporary directory is considered abandoned after this time without a heartbeat. The heartbeat is used only if the owning process
- * cannot be checked directly, because it runs on another host or in another container on the same volume.
+ * A temporary directory is considered abandoned after this time without a heartbeat. The heartbeat matters only if the directory's owner
+ * runs on another host or in another container. Otherwise the owning process is checked directly.
  */
 const SILENT_MS_MAX = 60 * 60_000;
 
 /**
- * The parent of this process's newest temporary directory. "Disk full" messages name this directory, because the error of a failed write
- * does not include a path.
+ * The parent of this process's newest temporary directory. It is remembered for "disk full" messages, because the error of a failed write
+ * includes no path.
  */
 let lastRoot: string | undefined;
 
@@ -109,10 +109,7 @@ async function abortWhenFull<Result>(
   }
 }
 
-/**
- * If the error means that the disk for a command's temporary files is full, adds the directory and a remedy to it. Returns other errors
- * unchanged.
- */
+/** Adds the directory and a remedy to an error that was caused by a full disk for temporary files. Other errors are returned unchanged. */
 export function explainFullDisk(error: unknown): unknown {
   const systemFolder = resolve(systemFolderFor('databases'));
   const isScratchFailure =

@@ -7,14 +7,14 @@ const PREFIXES = { password: 'etcd-ops-secret-', init: 'etcd-ops-init-' };
  */
 const FILE_IN_FOLDER = new RegExp(`/(?:${Object.values(PREFIXES).join('|')})\\w{6}/[^/]+$`);
 
-/** Returns the `mkdtemp` prefix for a directory in which a command keeps the secrets that the user typed, until the command exits. */
+/** Returns the `mkdtemp` prefix of a directory for secrets that the user typed. The command keeps them there until it exits. */
 export function secretFolderPrefix(use: keyof typeof PREFIXES): string {
   return join(systemFolderFor('small files'), PREFIXES[use]);
 }
 
 /**
- * Returns whether a file is in a directory for typed secrets. This is recognized by the directory's name, because child processes receive
- * only the path.
+ * Returns whether a file is in a temporary directory for secrets that the user typed. The check uses the directory's name, because child
+ * processes receive only the path.
  */
 export function isInSecretFolder(path: string): boolean {
   return FILE_IN_FOLDER.test(path);

@@ -1,8 +1,7 @@
 /**
- * Limits the disk space of temporary files. Each temporary directory and each file in the spool has a `SpaceGuard` for as long as it
- * exists. The classes that write large files look up the guard by path when they open a file. They find none when they write a data
- * directory, which is not limited. They check with the guard before each write, because a fast disk could fill up between two periodic
- * checks.
+ * Limits the disk space of temporary files. Each temporary directory, and each file in the spool directory, has a `SpaceGuard` for as long
+ * as it exists. A class that writes a large file looks up the guard by the file's path. It asks the guard before each write, because a fast
+ * disk could fill up between periodic checks. An etcd data directory has no guard, so its size is not limited.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -20,7 +19,7 @@ import { currentPurpose, type Purpose } from './work-purpose.ts';
  * killed process of another release left behind.
  */
 export const SCRATCH_PREFIX = 'compact-';
-/** The free space is measured again only after this many bytes, because a measurement takes a round trip on a network disk. */
+/** The number of bytes to write between two measurements of the free space. Each measurement takes a round trip on a network disk. */
 const CHECK_BYTES = 1024 * 1024;
 
 const guards = new Set<SpaceGuard>();
@@ -87,7 +86,7 @@ export class SpaceGuard implements Disposable {
     if (shortage !== undefined) throw this.#refuse(shortage);
   }
 
-  /** Checks a write against the reserved disk space. Space that other guards have reserved with `expect` counts as used. */
+  /** Checks that a write leaves enough disk space for etcd. Space that other guards have claimed with `expect` counts as used. */
   #judgeOnDisk(bytes: number): WriteVerdict {
     const folder = dirname(this.#path);
     let space = readDiskSpaceSync(folder);
@@ -103,7 +102,7 @@ export class SpaceGuard implements Disposable {
     );
   }
 
-  /** Also applies the limit of a pod's volume, which even a restore must respect. */
+  /** Applies the size limit of a pod's volume, in addition to the limit of the disk. Even a restore must respect the pod's limit. */
   #applyPodLimit(bytes: number, onDisk: WriteVerdict): WriteVerdict {
     const limit = limitedVolumeAt(this.#path);
     if (limit === undefined) return onDisk;
@@ -160,7 +159,7 @@ function shortageInPod(
   return fitsAlone && otherJobs > 0 ? { ...shortage, crowdedBy: otherJobs } : shortage;
 }
 
-/** Adds up the sizes of the temporary files on one disk: those in `own`, and those of other processes, as far as they are readable. */
+/** Adds up the sizes of the temporary files on one disk. It counts the paths in `own`, and the readable files of other processes. */
 function measureTemporaryFiles(own: readonly string[], device: number | undefined): number {
   const isOnDisk = (path: string): boolean => deviceNumber(path) === device;
   const parents = new Set([...own.map(dirname), resolve(systemFolderFor('databases')), ...cacheFolders()]);

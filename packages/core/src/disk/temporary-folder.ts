@@ -18,8 +18,8 @@ export interface TemporaryFolderSetting {
 const folderSettings = new Set<TemporaryFolderSetting>();
 
 /**
- * Sets the temporary directory until the returned object is disposed. If several settings are active, the newest one applies. That happens
- * when a service runs inside a command.
+ * Sets the temporary directory until the returned object is disposed. A service that runs inside a command may call this function again.
+ * The most recent setting then applies.
  */
 export function useTemporaryFolder(setting: TemporaryFolderSetting): Disposable {
   folderSettings.add(setting);

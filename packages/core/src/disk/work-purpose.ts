@@ -11,7 +11,10 @@ export type Purpose = 'routine' | 'repair' | 'restore';
 
 const purposes = new AsyncLocalStorage<Purpose>();
 
-/** Runs work with a purpose, which also applies to all jobs that the work starts in this process. */
+/**
+ * Runs work with a `Purpose`, which sets its disk space limit and throttling. Jobs that the work starts in this process inherit the
+ * purpose.
+ */
 export function workingFor<Result>(purpose: Purpose, work: () => Result): Result {
   return purposes.run(purpose, work);
 }

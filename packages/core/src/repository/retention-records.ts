@@ -6,7 +6,7 @@ import { lazily } from '../base/lazily.ts';
 const clusterField = lazily(() => z.string().min(1).max(200));
 const idField = lazily(() => z.string().regex(/^\d{13}-[0-9a-f]{8}$/));
 const keyField = lazily(() => z.string().min(1).max(1_000));
-/** Maximum TTL of a hold. */
+/** The maximum TTL of a hold, the record that protects objects from deletion while they are read. */
 const HOLD_TTL_MS_MAX = 86_400_000;
 /** Maximum number of keys in a mark record; keeps it below the maximum size of a document. */
 export const MARK_KEYS_MAX = 4_000;
@@ -20,7 +20,7 @@ export const pinRecordSchema = lazily(() =>
     cluster: clusterField(),
     timeline: timelineField(),
     revision: revisionField(),
-    /** The full snapshot that the revision was based on when it was pinned. */
+    /** The full snapshot from which the revision would have been restored when the pin was created. */
     full: keyField(),
     /** The requested time, if the pin was made for a time. */
     time: timeField().exactOptional(),
@@ -30,15 +30,16 @@ export const pinRecordSchema = lazily(() =>
     createdAt: timeField(),
     /** When the pin expires. Without this field, the pin stays until it is removed. */
     until: timeField().exactOptional(),
-    /** For a pin that etcd-ops created itself: the timeline that began when the pinned one ended. */
+    /** Set if etcd-ops created this pin to protect the end of a timeline (backup history). The value is the timeline that began next. */
     endedBy: timelineField().exactOptional(),
-    /** Set if etcd-ops pinned this revision because a mass deletion of keys followed it: the id of that deletion. */
+    /** Set if etcd-ops created this pin because many keys were deleted after the revision. The value is the id of that mass deletion. */
     deletion: z.string().min(1).max(64).exactOptional(),
     /** The id of a mass deletion whose keys have been restored. This pin ends the alarm for that deletion, and expires with the alarm. */
     undone: z.string().min(1).max(64).exactOptional(),
     /**
-     * Set on the pins of both histories when two hosts back up diverged histories. `host` had the active daemon first. The host `rival`
-     * backs up a different etcd, has taken over from `host`, and writes `timeline`.
+     * Set when two hosts back up diverged histories of one cluster, on the pins that protect both histories. `host` originally ran the
+     * active daemon. `rival` is the host that took over, although it backs up a different etcd. `timeline` is the backup history that
+     * `rival` writes.
      */
     dispute: z
       .object({ host: z.string().max(1_000), rival: z.string().max(1_000), timeline: timelineField() })
@@ -53,7 +54,7 @@ export const holdRecordSchema = lazily(() =>
     version: z.literal(1),
     kind: z.literal('hold'),
     cluster: clusterField(),
-    /** Shown to users: `restore`, `copy`. */
+    /** Why the objects are being read, such as `restore` or `copy`. It is shown to users. */
     purpose: z.string().min(1).max(100),
     /** The reader: host and process. */
     holder: z.string().min(1).max(200),

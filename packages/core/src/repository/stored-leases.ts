@@ -77,7 +77,7 @@ export async function readStoredLeases(
   });
 }
 
-/** Reads several lease objects, some in parallel, and returns them in order; passes unusable ones to `onError` and skips them. */
+/** Reads several lease objects in parallel, and returns them in order. Unusable objects are passed to `onError` and skipped. */
 export async function readAllLeases(
   store: ObjectStore,
   entries: readonly LeaseEntry[],

@@ -27,8 +27,8 @@ export interface RestorableRange {
   from: number;
   to: number;
   /**
-   * The times of the range. `fromTimeMs` is a time by which the cluster had reached `from`. The other field is the latest time at which the
-   * cluster was observed in the range. An unknown time is absent.
+   * `fromTimeMs` is a time by which the cluster had reached `from`. `toTimeMs` is the latest time at which the cluster was observed in
+   * the range. An unknown time is absent.
    */
   fromTimeMs?: number;
   toTimeMs?: number;

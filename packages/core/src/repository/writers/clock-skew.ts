@@ -3,7 +3,7 @@ import type { Inventory } from '../inventory.ts';
 import { readWriters, type WriterEntry } from './read-writers.ts';
 import type { WriterRecord } from './writer-record.ts';
 
-/** The clock skew from which the recorded times of backups count as unreliable. */
+/** If the host's and the store's clocks differ by this much or more, the recorded times of backups are considered unreliable. */
 export const CLOCK_SKEW_LIMIT_MS = 60_000;
 /** The precision of a store's timestamps, which may be truncated or rounded to whole seconds. */
 const ROUNDING_MS = 1_000;
@@ -17,9 +17,9 @@ export type ClockSkew = { host: string; aheadSeconds: number };
 
 export type ClockReading = { wallMs: number; monotonicMs: number };
 
-/** Measures clock skew by comparing a daemon's clock with the timestamps that the store assigns to its writer record. */
+/** Measures clock skew by comparing a daemon's clock with the timestamps that the store assigns to the daemon's heartbeat record. */
 export class SkewMeter {
-  /** The period of clock skew to save in the writer record. */
+  /** The period of clock skew to save in the daemon's heartbeat record. */
   period: WriterRecord['skew'];
   readonly #read: () => ClockReading;
   #measured: ClockReading | undefined;
@@ -36,7 +36,7 @@ export class SkewMeter {
     return hasStepped(last, now) || now.monotonicMs - last.monotonicMs >= PERIOD_MS;
   }
 
-  /** The difference that this process has measured, unless the clock was set since. */
+  /** The clock difference that this process has measured. It is undefined if the host's clock has been adjusted since. */
   get aheadSeconds(): number | undefined {
     const isCurrent = this.#measured !== undefined && !hasStepped(this.#measured, this.#read());
     return isCurrent && this.period?.isOver === false ? this.period.aheadSeconds : undefined;

@@ -9,8 +9,8 @@ import { isNoRecord } from '../unusable-record.ts';
 import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
 
 /**
- * Records that a daemon is fenced, because it saw another daemon back up a diverged history to this repository. The fenced daemon then
- * treats the other daemon as active, even after that daemon's heartbeat (writer record) has expired. The fence is kept in the store,
+ * Records that a daemon is fenced (barred from writing), because another daemon has backed up a diverged history to this repository. The
+ * fenced daemon treats the other daemon as active, even after the other daemon's heartbeat has expired. The record is kept in the store,
  * because the services of a fleet share no disk.
  */
 const fenceSchema = lazily(() =>
@@ -22,7 +22,7 @@ const fenceSchema = lazily(() =>
     at: timeField(),
     /** The cluster ID of the etcd that the fenced daemon backs up. */
     clusterId: idField(),
-    /** True if that etcd was backed up to this repository before the other daemon took over. */
+    /** True if the fenced daemon's etcd was being backed up to this repository before the other daemon took over. */
     wasDisplaced: z.boolean(),
   }),
 );

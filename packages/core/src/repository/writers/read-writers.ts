@@ -22,7 +22,9 @@ export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
-  /** Set if the daemon that reads this record is fenced by the daemon that wrote it. The record then never expires. */
+  /**
+   * Set if the daemon that wrote this heartbeat has fenced the reading daemon (barred it from writing). The heartbeat then never expires.
+   */
   fence?: FenceRecord;
 }
 
@@ -30,7 +32,7 @@ type Reading = { signal?: AbortSignal | undefined };
 type OwnWriter = { cluster: string; writer: string } & Reading;
 
 /**
- * Lists a cluster's writer records with one request.
+ * Lists the heartbeat records of a cluster's daemons with one request.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function listWriters(
@@ -47,8 +49,8 @@ export async function listWriters(
 }
 
 /**
- * Reads the listed writer records. It skips records that were deleted in the meantime, are damaged, or were copied from another cluster's
- * folder, because none of those indicates a running daemon.
+ * Reads the listed heartbeat records of the daemons. Records that were deleted in the meantime, are damaged, or were copied from another
+ * cluster's folder are skipped, because they do not indicate a running daemon.
  */
 export async function readWriters(
   store: ObjectStore,
@@ -78,8 +80,8 @@ export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: numbe
 }
 
 /**
- * Returns how long etcd had been unreachable when the record was last renewed. Only for records of version 0.6 and earlier does this
- * compare two different clocks.
+ * Returns how long etcd had been unreachable when a daemon last renewed its heartbeat record. For records from version 0.6 and earlier, the
+ * calculation has to compare two different clocks.
  */
 export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
   return record.silentMs ?? modifiedAtMs - Date.parse(record.seenAt);
@@ -103,7 +105,7 @@ export function storingMs(deltaPeriodMs: number): number {
 
 /**
  * Returns whether a daemon that stopped cleanly may just be restarting. The result is false if the daemon ran on this machine and its
- * process is known to have exited. A crashed daemon is treated in the same way.
+ * process is known to have exited. The same exception applies to the heartbeat of a crashed daemon.
  */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
@@ -128,8 +130,8 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 }
 
 /**
- * Changes this process's writer record from `writes` to `ended`. A one-off backup needs this, because it does not run the watcher service,
- * which normally updates the record.
+ * Changes the state in this process's heartbeat record from `writes` to `ended`. The watcher service normally does this, but a one-off
+ * backup runs no watcher.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
@@ -158,8 +160,8 @@ async function changeWriter(
 }
 
 /**
- * Returns the record of the daemon that wrote the newest timeline. The newest modification time is not enough to find it, because a daemon
- * that is refused access to the repository rewrites its old record.
+ * Returns the heartbeat record of the daemon that wrote the newest timeline (backup history). That is not always the most recently modified
+ * record, because a daemon that is refused access to the repository rewrites its own record.
  */
 export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
   return entries
@@ -184,9 +186,10 @@ export async function withFencingWriter(
 }
 
 /**
- * Finds other active daemons in a repository in which `writer` has no valid record. It is for services that only occasionally upload or
- * delete objects, and that leave renewing the record to the watcher service. A record's age is measured from this host's clock or the
- * store's newest timestamp, whichever is later. With `returning`, daemons that may just be restarting are included.
+ * Looks for other active daemons when `writer` has no valid heartbeat record in the repository. It is used by services that only
+ * occasionally upload or delete objects, and that rely on the watcher service to renew the heartbeat. To compute a record's age, the
+ * current time is taken from this host's clock or the store's newest timestamp, whichever is later. If `returning` is set, daemons that may
+ * just be restarting are included.
  */
 export async function otherWriters(
   store: ObjectStore,
@@ -213,7 +216,10 @@ export async function otherWriters(
   return await withFencingWriter(store, options, { all: entries.filter(isOther), live: live.filter(isOther) });
 }
 
-/** Number of records that are kept whatever their age: `ensure` uses them to find the cluster to which a timeline belongs. */
+/**
+ * The number of heartbeat records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline (backup
+ * history) belongs to.
+ */
 const RECORDS_KEPT = 16;
 const RECORD_AGE_MS_MAX = 7 * 86_400_000;
 

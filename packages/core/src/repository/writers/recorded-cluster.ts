@@ -43,11 +43,11 @@ export async function readRecordedCluster(
   return recordedCluster(await readWriters(store, cluster, await listWriters(store, cluster, options), options));
 }
 
-/** Returns the most recently recorded members of the newest timeline for which any are recorded. */
+/** Returns the most recently recorded member list. It comes from the newest timeline (backup history) that has one. */
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
   // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
-  // Versions up to 0.4 keep renewing the member list from their first start, so a recent record may have an outdated list.
+  // Versions up to 0.4 read the member list only at their first start, so a recent heartbeat may contain an outdated list.
   const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
   const newest = records
     .filter(({ members = [] }) => members.length > 0)
@@ -90,7 +90,7 @@ export function nextMembership(before: Membership | undefined, list: readonly Re
   return { members, former: [...(before?.former ?? []), ...(before?.members ?? [])].filter(isGone).slice(-FORMER_MAX) };
 }
 
-/** Returns the fields of a writer record for these members. */
+/** Converts a member list to the corresponding fields of a daemon's heartbeat record. */
 export function membershipFields({ members, former }: Membership): Pick<WriterRecord, 'members' | 'formerMembers'> {
   const encode = (member: RecordedMember) => ({ ...member, id: member.id.toString(16) });
   return { members: members.map(encode), ...(former.length === 0 ? {} : { formerMembers: former.map(encode) }) };

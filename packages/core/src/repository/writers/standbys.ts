@@ -21,16 +21,17 @@ const standbySchema = lazily(() =>
     version: z.literal(1),
     kind: z.literal('standby'),
     host: textField(),
-    /** The member at the daemon's first endpoint. */
+    /** The id of the etcd member at the first endpoint in the daemon's configuration. */
     member: idField(),
     ttlMs: countField(),
     /**
-     * The last response that this daemon received from etcd as a standby. It is recorded once etcd or the active daemon stops responding.
+     * The most recent response that this standby daemon received from etcd. It is recorded only after etcd or the active daemon stops
+     * responding.
      */
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
     /** True if the daemon's member responds and its disk has enough free space. Versions up to 0.8 do not write this field. */
     canCapture: z.boolean().exactOptional(),
-    /** True if the daemon's disk has less free space than the reserved disk space. */
+    /** True if the free space on the daemon's disk has fallen below the reserved amount. */
     isInReserve: z.boolean().exactOptional(),
     /** A digest for each group of settings that all hosts should share. Versions up to 0.7 write none. */
     settings: z.record(z.string(), z.string()).exactOptional(),

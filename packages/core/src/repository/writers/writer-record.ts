@@ -4,11 +4,14 @@ import { decodeClusterName, encodeClusterName } from '../keys/cluster-name.ts';
 import { countField, idField, textField, timeField, timelineField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 
-/** The format of a writer ID: 16 hex digits. All services that share one NATS have the same ID. */
+/**
+ * The format of a writer ID, which identifies a daemon or fleet: 16 hex digits. All services that share a NATS installation have the same
+ * ID.
+ */
 const WRITER_ID = /^[0-9a-f]{16}$/;
 /**
- * The prefix of the IDs in standby records. They are named like writer records, so that earlier versions and lifecycle rules treat both
- * alike.
+ * The prefix of the IDs in the heartbeat records of standby daemons. These records are named like those of active daemons, so that earlier
+ * versions of etcd-ops and bucket lifecycle rules treat both kinds alike.
  */
 export const STANDBY_ID_PREFIX = '57a4db10';
 /** Maximum TTL of a record. */
@@ -46,8 +49,8 @@ export const writerRecordSchema = lazily(() =>
     /** Id of the machine, if it has one (see `machineId`). Host names are not unique. */
     machine: textField().exactOptional(),
     /**
-     * Set only for a daemon that runs as a single process. Other processes on the same machine can then detect immediately that it has
-     * exited.
+     * Identifies the daemon's process, so that other processes on the same machine can detect immediately that it has exited. It is set
+     * only if the daemon runs as a single process.
      */
     process: z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional(),
     /** etcd's client URLs, as configured. */
@@ -55,39 +58,55 @@ export const writerRecordSchema = lazily(() =>
     clusterId: idField(),
     /** The members as etcd lists them. The field is absent if the etcd user has no permission to list them. */
     members: membersField().exactOptional(),
-    /** Recently removed members, oldest first. A replacement has no name until it starts, so its name is looked up here by address. */
+    /**
+     * Recently removed members, oldest first. A replacement member has no name until it starts, so it is given the name of the removed
+     * member with the same address.
+     */
     formerMembers: membersField().exactOptional(),
-    /** The newest auth state that the daemon saw, and when it first saw it. It may be newer than every full snapshot. */
+    /**
+     * The newest state of etcd's users and roles that the daemon has seen, and when the daemon first saw it. It may be newer than every
+     * full snapshot.
+     */
     auth: z
       .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
     /** The timeline to which the daemon uploads. */
     timeline: timelineField(),
-    /** The first timeline that this daemon wrote. Two daemons that began with different timelines back up different clusters. */
+    /**
+     * The first timeline (backup history) that this daemon wrote. Two daemons that began with different timelines back up different
+     * clusters.
+     */
     firstTimeline: timelineField().exactOptional(),
     /** The time at which the daemon started writing to this repository. */
     since: timeField(),
     /** Time of etcd's last response. */
     seenAt: timeField(),
-    /** etcd's revision in that response. */
+    /** The revision in etcd's most recent response. */
     headRevision: countField().exactOptional(),
-    /** The age of that response when the record was written, by the monotonic clock. */
+    /** The age of etcd's most recent response when this record was written, by the monotonic clock. */
     silentMs: countField().exactOptional(),
     /** An etcd revision that should have been uploaded by now, and when it was seen. Later revisions may still be in the backlog. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
-    /** The revision that etcd had reached in the previous timeline, if it came back with a lower one, for example after losing its data. */
+    /**
+     * Set if etcd came back with a lower revision, for example after losing its data. It holds the previous timeline (backup history), and
+     * the revision that etcd had reached in it.
+     */
     former: z.object({ timeline: timelineField(), revision: countField(), at: timeField() }).exactOptional(),
     /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
     deltaPeriodMs: countField().exactOptional(),
     /**
-     * Set by a daemon that runs its own NATS server. `count` grows with each renewal, so it reveals an outdated state directory. The random
-     * `nonce` reveals a cloned host.
+     * Set by a daemon that runs its own NATS server. `count` grows each time the heartbeat is renewed, which lets a daemon detect that its
+     * state directory is outdated. The random `nonce` lets it detect that its host was cloned.
      */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
-    /** The last period in which this host's clock differed from the store's. `to` is its newest measurement. */
+    /**
+     * The most recent period in which this host's clock differed from the store's. `to` is the time of the latest measurement in that
+     * period.
+     */
     skew: z.object({ aheadSeconds: z.int(), from: timeField(), to: timeField(), isOver: z.boolean() }).exactOptional(),
     /**
-     * True if the cluster was deliberately removed from this daemon, so a daemon that replaces this one need not back up the same cluster.
+     * True if the cluster was deliberately removed from this daemon's configuration. The next daemon to use the repository may then back up
+     * a different cluster.
      */
     isRemoved: z.boolean().exactOptional(),
     /** Set with `isRemoved` if the cluster's EtcdBackup still exists. The removal then does not permit a fenced daemon to take over. */

@@ -23,7 +23,7 @@ import { NO_VERSION, parseBlobs, parseBlobVersions, parseFolders } from './azure
 import type { AzureSpec } from './azure-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** Blobs per page of a listing. Azure allows 5,000, but remote-list.ts limits its memory by counting pages of this size. */
+/** The number of blobs in one page of a listing. Azure allows 5,000, but the memory limit in remote-list.ts assumes pages of this size. */
 const PAGE_BLOBS = 1000;
 
 /**
@@ -86,13 +86,14 @@ export class AzureBucket implements RemoteBucket {
     );
   }
 
-  /** Reads a range. Azure has no range that counts from the end, so such a read first needs a request for the size. */
+  /** Reads a byte range. Azure does not support ranges relative to the end of a blob, so for those the blob's size is requested first. */
   async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const { signal } = options;
     if ('last' in range || isEmptyRange(range)) {
       const object = await this.#existing(key, options);
       if (!('last' in range) || range.last === 0 || object.bytes === 0) return emptyRead(object, range);
-      // If the blob is replaced between the two requests, the range does not match its size, and the caller detects this.
+      // The blob may have been replaced since its size was requested. The caller detects this, because the range then does not match the
+      // new size.
       return await this.read(key, { from: Math.max(0, object.bytes - range.last) }, options);
     }
     const count = range.to === undefined ? undefined : range.to - range.from;
@@ -164,7 +165,7 @@ export class AzureBucket implements RemoteBucket {
   }
 
   async uploadPart({ key, uploadId, partNumber, body }: UploadPart, { signal }: RequestOptions): Promise<PartReceipt> {
-    // All ids of one blob must have the same length.
+    // All block ids of one blob must have the same length.
     const blockId = Buffer.from(`${uploadId}${String(partNumber).padStart(6, '0')}`).toString('base64');
     const options = { ...this.#encryption, transactionalContentMD5: hash('md5', body, 'buffer') };
     return await this.#connection.call(

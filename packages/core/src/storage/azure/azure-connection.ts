@@ -29,7 +29,7 @@ const SERVICE_VERSION = '2026-02-06';
 /** Source: "Authorize with Shared Key", on the Date header. */
 const CLOCK_SKEW_MS_MAX = 15 * 60_000;
 
-/** Carries a signed request out of the SDK. The SDK's HTTP client is replaced by one that throws this instead of sending. */
+/** An error that carries a signed request out of the Azure SDK. A replacement HTTP client throws it instead of sending the request. */
 class InterceptedRequest extends Error {
   readonly wire: WireRequest;
 
@@ -49,9 +49,9 @@ const versionPolicy: RequestPolicyFactory = {
 };
 
 /**
- * Uses the Azure SDK only to build and sign each request, then intercepts the request and sends it through `HttpConnection`. Responses are
- * not passed to the SDK, for three reasons. It would accept any web page as a valid response, it has no idle timeout, and it slowly
- * converts every field of every listed blob.
+ * Uses the Azure SDK only to build and sign each request, then intercepts the request and sends it through `HttpConnection`. The SDK does
+ * not handle the responses, for three reasons. It would accept an arbitrary web page as a valid response, it has no idle timeout, and it is
+ * slow to convert listings.
  */
 export class AzureConnection implements Dialect {
   secrets: string[] = [];

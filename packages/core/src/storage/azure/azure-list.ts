@@ -3,7 +3,7 @@ import type { ObjectInfo } from '../common/object-store.ts';
 import { describeAnswer, rootElement, WrongAnswer, type WireAnswer } from '../common/wrong-answer.ts';
 import type { RemoteVersion } from '../remote/remote-bucket.ts';
 
-/** The id of a blob that was written while its account had no versioning. */
+/** The version id of a blob that was written while its account had no versioning. */
 export const NO_VERSION = 'null';
 
 /** Parses a page of List Blobs. */

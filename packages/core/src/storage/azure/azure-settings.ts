@@ -102,7 +102,10 @@ export class AzureSettingsSource {
   }
 }
 
-/** Finds the source of the credentials, in the same order as Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
+/**
+ * Chooses the source of the credentials. Sources are tried in the same order as in Gardener's etcd-backup-restore (getCredentials in
+ * abs_snapstore.go).
+ */
 function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
@@ -156,7 +159,7 @@ function valuesOfVariables(variables: Readonly<Record<string, string>>, environm
   return withConnectionString(Object.fromEntries(found));
 }
 
-/** Adds the values of `AccountName=...;AccountKey=...`. Source: "Configure Azure Storage connection strings". */
+/** Adds the values from a connection string, `AccountName=...;AccountKey=...`. Source: "Configure Azure Storage connection strings". */
 function withConnectionString(values: CredentialValues): CredentialValues {
   const text = values['connectionString'];
   if (text === undefined) return values;
@@ -177,7 +180,7 @@ function withConnectionString(values: CredentialValues): CredentialValues {
   return { ...values, ...Object.fromEntries(given) };
 }
 
-/** Determines the storage account and its URL. The spec takes precedence over the credential values. */
+/** Determines the storage account and its URL. The store's configuration takes precedence over values that came with the credentials. */
 function locate(
   spec: AzureSpec,
   values: CredentialValues,

@@ -5,8 +5,8 @@ import { readDocument, type StoreHttp } from '../common/store-http.ts';
 import type { AzureIdentity } from './azure-settings.ts';
 
 /**
- * Returns the token source for a workload identity or the SDK's default chain. This file is loaded only for those two, because its library
- * is large.
+ * Returns the token source for a workload identity or for the SDK's default credential chain. This file imports a large library, so it is
+ * loaded only when one of those two methods is used.
  */
 export function tokenCredential(
   identity: Extract<AzureIdentity, { kind: 'workload' | 'sdk' }>,

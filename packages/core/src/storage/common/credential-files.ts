@@ -7,7 +7,7 @@ import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/
 import { credentialValue, withoutBase64 } from './credential-value.ts';
 import { systemErrorCode } from './local-errors.ts';
 
-/** Maximum file size. The largest files among credentials are certificate bundles. */
+/** The maximum size of a credential file. It has to allow for certificate bundles, which are the largest such files. */
 const FILE_BYTES_MAX = 1024 * 1024;
 const FILES_MAX = 100;
 const ACCESS_KEY_REMEDY: LocalizedText = {
@@ -15,20 +15,20 @@ const ACCESS_KEY_REMEDY: LocalizedText = {
   zh: '文件内容应为一个 JSON 对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
 };
 
-/** Values under the names used by the Go etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
+/** Credential values by name, such as `accessKeyID` or `region`. The names are those that the Go etcd-ops and Gardener's tools use. */
 export type CredentialValues = Readonly<Record<string, string>>;
 
-/** A folder with one file per value, or one file with all. */
+/** The location of credentials: either a folder with one file per value, or a single file that holds all values. */
 export type CredentialPlace = { directory: string } | { file: string };
 
 interface FileFormat {
-  /** The advice for a file that is not a JSON object, which shows the provider's fields. */
+  /** The advice to show if a credential file is not a JSON object. The advice lists the fields that the provider expects. */
   jsonRemedy?: LocalizedText;
   /** Replaces the JSON parser, for a provider whose credential files have other formats too. */
   parse?: (path: string, text: string) => CredentialValues | Promise<CredentialValues>;
 }
 
-/** Reads credentials from files, and again when one of them has changed, so that rotating keys needs no restart. */
+/** Reads credentials from files, and reads them again when a file changes. Keys can therefore be rotated without a restart. */
 export class CredentialFiles {
   readonly #place: CredentialPlace;
   readonly #parse: NonNullable<FileFormat['parse']>;
@@ -39,7 +39,7 @@ export class CredentialFiles {
     this.#place = place;
   }
 
-  /** Path for messages. */
+  /** The path to show in error messages. */
   get path(): string {
     return 'directory' in this.#place ? this.#place.directory : this.#place.file;
   }

@@ -10,14 +10,14 @@ const AZURE_KEY = /^[A-Za-z0-9+/]{40,}==$/;
 const PRINTABLE = /^[\x21-\x7e]+$/;
 
 /**
- * Reads one credential from a file that may also contain comments, quotes, and the value's name from the shell or YAML it was copied from.
- * Certificates are returned unchanged.
+ * Extracts one credential from a file. The text may have been pasted from a shell or from YAML, so comments, quotes and a leading variable
+ * name are removed. Certificates are returned unchanged.
  */
 export function credentialValue(name: string, text: string): string {
   if (text.includes('-----BEGIN ')) return text.trim();
   const lines = text.split('\n').map((line) => line.trim());
   const [line, ...more] = lines.filter((one) => one !== '' && !one.startsWith('#'));
-  // Unless there is exactly one line besides comments, use the whole text. The secret itself may begin with a comment character.
+  // If the file does not have exactly one non-comment line, use the whole text. The secret itself may begin with a comment character.
   if (line === undefined || more.length > 0) return text.trim();
   const value = plainValue(withoutName(name, line));
   return /endpoint$/i.test(name) ? value.replace(/(?<!\s)\s+#.*$/, '') : value;
@@ -28,7 +28,7 @@ function withoutName(name: string, line: string): string {
   if (ofShell !== undefined) return ofShell;
   const [, written = '', value] = NAMED_LINE.exec(line) ?? [];
   const isName = written.replaceAll('_', '').toLowerCase().endsWith(name.toLowerCase());
-  // A secret may contain an equals sign, so the text before it is removed only if it is the name of this value.
+  // A secret may itself contain an equals sign. So the text before the sign is removed only if it is this credential's name.
   return isName && value !== undefined ? value : line;
 }
 

@@ -24,7 +24,7 @@ const VARIABLES: Record<RemoteProviderName, readonly string[]> = {
   GCS: ['GOOGLE_APPLICATION_CREDENTIALS'],
 };
 
-/** Returns the name of the environment variable that supplies a store's credentials if its settings specify none. */
+/** Returns the name of the environment variable from which a store gets its credentials when the store's settings specify none. */
 export function credentialsVariable(
   provider: RemoteProviderName,
   environment: Environment = process.env,

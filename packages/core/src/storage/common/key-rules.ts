@@ -1,17 +1,23 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/** A character that sorts after every character of a key. Appended to a folder's name, it sorts after all keys in the folder. */
+/**
+ * A character that sorts after every character that is valid in an object key. A folder's name followed by this character sorts after all
+ * keys in the folder.
+ */
 export const END_OF_FOLDER = '~';
-/** Maximum lengths of a key and of one of its parts that every store and file system accepts. */
+/** The maximum lengths of an object key and of each path segment. Every store and file system accepts these lengths. */
 export const KEY_BYTES_MAX = 900;
 const KEY_PART_BYTES_MAX = 240;
 
-/** A part never begins with a dot: `.` and `..` would change the path, and stores use hidden names for their own temporary files. */
+/**
+ * A valid path segment. It never begins with a dot, because `.` and `..` would change the path, and stores use hidden names for their
+ * temporary files.
+ */
 const PART = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*$/;
 
 const KEY = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]{0,239}(?:\/[A-Za-z0-9_=-][A-Za-z0-9._=-]{0,239})*$/;
 
-/** Returns whether the text is one valid part (between slashes) of a key. */
+/** Returns whether the text is a valid path segment of an object key. */
 export function isKeyPart(part: string): boolean {
   return part.length <= KEY_PART_BYTES_MAX && PART.test(part);
 }

@@ -3,7 +3,10 @@ import type { LifecycleRule } from './object-store.ts';
 /** Storage classes of S3 and OSS whose objects must be restored before they can be read. */
 const ARCHIVES = ['GLACIER', 'DEEP_ARCHIVE', 'Archive', 'ColdArchive', 'DeepColdArchive'];
 
-/** Returns the storage class transition that matters most to a restore: a transition to an archive class, or else the first one. */
+/**
+ * Returns the storage class transition that affects a restore most. That is a transition to an archive class if there is one, and otherwise
+ * the first transition.
+ */
 export function worstTransition<Transition extends { storageClass: string | undefined }>(
   transitions: readonly Transition[],
 ): Transition | undefined {

@@ -20,12 +20,14 @@ export function systemErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
-/** Returns whether the error means that the path does not exist. A file in place of a folder of the path counts as well. */
+/**
+ * Returns whether the error means that the path does not exist. This includes the case that a parent in the path is a file, not a folder.
+ */
 export function isNotThere(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes(systemErrorCode(error));
 }
 
-/** Converts the failure of a file operation on `key` to an error of the store contract. */
+/** Converts a failed file operation on `key` to one of the errors that `ObjectStore` defines. */
 export function storeError(action: string, key: string, thrown: unknown): EtcdOpsError {
   const error = firstFailure(thrown);
   if (isEtcdOpsError(error)) return error;

@@ -14,7 +14,7 @@ export interface ReadOptions {
   length?: number;
   /** The size of the whole object, if the caller has it from a listing. */
   objectBytes?: number;
-  /** Set if the caller no longer uses a chunk once it requests the next one, so that the store may reuse the memory. */
+  /** Allows the store to reuse the memory of a chunk. Set it only if the caller is done with each chunk before it requests the next. */
   mayReuseChunks?: boolean;
   signal?: AbortSignal;
 }
@@ -26,7 +26,7 @@ export interface ListOptions {
   isIgnored?: ((key: string) => boolean) | undefined;
   /** Set if the caller keeps the whole list. A store MAY then fetch all pages first, so that out-of-order pages cannot fail the call. */
   readsAll?: boolean;
-  /** Requests short pages, so that a probe can test pagination with few objects. A store MAY ignore it. */
+  /** The maximum number of keys per page. A store check sets it low to test pagination with few objects. A store MAY ignore it. */
   pageKeysMax?: number;
   signal?: AbortSignal;
 }
@@ -39,25 +39,28 @@ export interface WriteOptions {
 
 export interface StreamWriteOptions extends WriteOptions {
   /**
-   * Upper limit of the stream's size, from which a store chooses the size of its parts. It may refuse (LIMIT_EXCEEDED) a longer stream.
-   * Default 64 GiB.
+   * The maximum size of the stream, by default 64 GiB. The store uses it to choose the part size of a multipart upload, and may reject a
+   * longer stream with LIMIT_EXCEEDED.
    */
   bytesMax?: number;
 }
 
-/** Capabilities of a store. They may change from true to false during use, when a server turns out to ignore a condition. */
+/**
+ * The capabilities of a store. A capability may change from true to false during use, for example when a server turns out to ignore the
+ * condition of a conditional write.
+ */
 export interface StoreCapabilities {
   /** Whether `put` with `ifAbsent` is atomic. If it is not, two concurrent callers may both get `created`. */
   readonly conditionalPut: boolean;
   /** Large objects are uploaded in parts. An interrupted upload leaves parts behind, which `sweepAbandoned` removes. */
   readonly multipart: boolean;
-  /** Whether the store can lock objects against deletion. The method `objectLock` returns when a lock expires. */
+  /** Whether the store can lock objects against deletion. If so, the method `objectLock` reports the expiry time of a lock. */
   readonly objectLock: boolean;
 }
 
 /** Protection of an object against deletion by the store itself. */
 export interface ObjectLock {
-  /** Milliseconds since the epoch. Until then, a deletion is refused or only hides the object. */
+  /** The expiry of the lock, in milliseconds since the epoch. Before that time, a deletion is refused or only hides the object. */
   retainUntilMs?: number;
   /** `governance` can be lifted with a special permission; `compliance` cannot be lifted. */
   mode?: 'governance' | 'compliance';
@@ -96,9 +99,14 @@ export interface LifecycleRule {
   storageClass?: string;
   /** Days after which a version that was deleted or replaced is removed for good, unless it is locked. */
   expireVersionsAfterDays?: number;
-  /** Whether all noncurrent versions are eventually deleted. It is set only if `expireVersionsAfterDays` does not imply the answer. */
+  /**
+   * Whether all noncurrent versions are eventually deleted. The field is set only if this cannot be inferred from
+   * `expireVersionsAfterDays`.
+   */
   expiresAllVersions?: boolean;
-  /** Days after which unfinished multipart uploads are removed. Unlike the other actions, this one is recommended. */
+  /**
+   * The number of days after which unfinished multipart uploads are removed. This is the only lifecycle action that etcd-ops recommends.
+   */
   abortUploadsAfterDays?: number;
 }
 
@@ -158,8 +166,8 @@ export interface ObjectStore {
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
   list(prefix: string, options?: ListOptions): AsyncIterable<ObjectInfo>;
   /**
-   * Lists the folders below a prefix. A store provides this method if it may not list folders in byte order, because `listFolders` then
-   * cannot skip from one folder to the next.
+   * Lists the folders below a prefix. `listFolders` normally skips from one folder to the next, which requires listings in byte order. A
+   * store that cannot guarantee that order provides this method instead.
    */
   folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**
@@ -199,15 +207,15 @@ export interface ObjectStore {
 }
 
 /**
- * Access to the object versions of a store. Keys are relative to the store's prefix. In a bucket without versioning, each object is its own
- * only version.
+ * Access to the object versions of a store. Keys are relative to the store's prefix. In a bucket without versioning, each object has
+ * exactly one version.
  */
 export interface StoreVersions {
   /** Lists every key below `prefix` (empty or ending in `/`) that has a version, also deleted keys, in ascending key order. */
   list(prefix: string, options?: { signal?: AbortSignal }): AsyncIterable<KeyHistory>;
   /**
-   * Lists, with one request, the first keys after `after` that begin with `prefix`, which may be any text. Each key comes with all its
-   * versions. `isLast` is set if no further key follows.
+   * Lists one page of keys with all their versions, using one request. The keys begin with `prefix`, which may be any text, and sort after
+   * `after`. `isLast` is set if no further key follows.
    */
   page(
     prefix: string,

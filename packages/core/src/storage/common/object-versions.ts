@@ -16,11 +16,11 @@ export interface ObjectVersion {
    * fraction.
    */
   createdAtMs: number;
-  /** Orders the versions of a key that have the same `createdAtMs`, where the listing does not. The newer one has the higher number. */
+  /** Orders versions of a key that have the same `createdAtMs`, if the listing does not order them. A newer version has a higher number. */
   ordinal?: number;
   /** When the version was deleted or replaced, if the provider reports it. */
   endedAtMs?: number;
-  /** Whether a request without a version id finds this version, or this is the delete marker that currently hides the key. */
+  /** Whether this is the version that a request without a version id returns. For a delete marker, whether it currently hides the key. */
   isCurrent: boolean;
   isDeleteMarker: boolean;
   /** 0 for a delete marker. */
@@ -36,8 +36,8 @@ export interface KeyHistory {
 }
 
 /**
- * Returns the version that was current at a time, or undefined if the key did not exist then. If the time of a deletion is unknown, the key
- * counts as still present, because showing too much is safer for a recovery than showing too little.
+ * Returns the version that was current at a time, or undefined if the key did not exist then. If the key was deleted at an unknown time, it
+ * is treated as still present. For a recovery, an extra object is safer than a missing one.
  */
 export function versionAt(versions: readonly ObjectVersion[], timeMs: number): ObjectVersion | undefined {
   const version = versions.findLast(({ createdAtMs }) => createdAtMs <= timeMs);

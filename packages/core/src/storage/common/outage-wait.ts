@@ -1,8 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * How long reads are retried during an outage of the store. A restore cannot renew its `hold` during an outage, and then only the grace
- * period of garbage collection protects its objects. The deadline is therefore shorter than the default grace period.
+ * How long reads are retried during an outage of the store. A restore protects its objects from garbage collection with a `hold` record,
+ * but cannot renew that record during an outage. The objects are then safe only for the grace period of garbage collection. This deadline
+ * is therefore shorter than the default grace period.
  */
 export const OUTAGE_RETRIES = { deadlineMs: 10 * 60_000, delayMsMax: 4_000 };
 /** The progress phase that is reported before each retry. */
@@ -12,8 +13,8 @@ interface OutageContext {
   /** Cancels the retries of calls that take no signal of their own. */
   signal?: AbortSignal | undefined;
   /**
-   * Reports that the work is waiting for the store. Without this callback, reads do not wait out an outage, because the command would seem
-   * to hang.
+   * Reports that the work is waiting for the store. If no callback is given, reads are not retried through an outage, because the command
+   * would appear to hang.
    */
   onProgress?: ((phase: typeof OUTAGE_PHASE, done: number, total: number) => void) | undefined;
 }
@@ -23,9 +24,9 @@ type OutageWait = OutageContext & { isOver: boolean };
 const waits = new AsyncLocalStorage<OutageWait>();
 
 /**
- * Runs `work` so that its reads keep retrying during an outage of a remote store. This is a setting of the work rather than the store,
- * because a service shares its stores with health checks that must fail quickly. It does not apply to a store that has never served a
- * request, or that has `retryDeadlineMs` set.
+ * Runs `work` so that its reads keep retrying during an outage of a remote store. The setting applies to the work and not to the store,
+ * because health checks share the store and must fail quickly. Retries are not extended if the store has never served a request, or if it
+ * has `retryDeadlineMs` set.
  */
 export async function outlastOutages<Result>(
   { signal, onProgress }: OutageContext,

@@ -17,7 +17,10 @@ export interface Part {
 /** Fills a buffer from its start; returns fewer bytes than its size only at the end of the source. */
 type Fill = (buffer: Buffer, signal: AbortSignal | undefined) => Promise<number>;
 
-/** Cuts a source into parts of the size of its readers' buffers. There may be any number of readers; each part goes to one of them. */
+/**
+ * Splits a source into upload parts. Each caller passes a buffer, whose size sets the part size. Callers may read concurrently, and each
+ * part goes to exactly one of them.
+ */
 export class PartReader {
   /** Number of bytes read so far. */
   bytes = 0;

@@ -8,9 +8,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /**
  * Returns the `proxyEnv` option of Node's HTTP agents for an endpoint and its subdomains. It is empty for a direct connection.
  *
- * The rules are applied here, because Node's agents match a NO_PROXY name only against that one host, do not support ranges such as
- * 10.0.0.0/8, and ignore a proxy without a scheme. In contrast, curl, Go and Amazon's SDKs match the whole domain, support ranges, and
- * default to HTTP. Lower-case environment variables take precedence, as in curl.
+ * This function applies the proxy rules itself, because Node's rules differ from those of curl, Go and Amazon's SDKs. Those match a
+ * NO_PROXY name against the whole domain, support ranges such as 10.0.0.0/8, and assume HTTP for a proxy without a scheme. Node's agents do
+ * none of this. Lower-case environment variables take precedence, as in curl.
  */
 export function proxyEnvironment(endpoint: string, env: Environment): Record<string, string> {
   const named = namedProxy(endpoint, env);
@@ -41,7 +41,10 @@ function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   });
 }
 
-/** Returns the proxy environment variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`, whatever its scheme. */
+/**
+ * Returns the proxy environment variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`. The proxy's scheme is not
+ * checked.
+ */
 export function namedProxy(endpoint: string, env: Environment): Record<string, string> {
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
@@ -53,8 +56,8 @@ export function namedProxy(endpoint: string, env: Environment): Record<string, s
 }
 
 /**
- * Returns whether a URL bypasses the proxy. Loopback and link-local addresses, such as a cloud's metadata service, always do, because the
- * proxy would resolve them on its own host.
+ * Returns whether a URL bypasses the proxy. Loopback and link-local addresses, such as a cloud's metadata service, always bypass it. Sent
+ * through a proxy, they would refer to the proxy's own host.
  */
 function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean {
   const host = hostname.replaceAll(/[[\]]/g, '').toLowerCase();
@@ -75,7 +78,9 @@ function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean 
 
 const BITS = { 4: 32, 6: 128 } as const;
 
-/** Returns whether an address is within one of the entries that are addresses or ranges: `10.0.0.0/8`, `10.0.0.1-10.0.0.9`. */
+/**
+ * Returns whether an IP address matches one of the entries, which may be addresses or ranges such as `10.0.0.0/8` and `10.0.0.1-10.0.0.9`.
+ */
 function isWithin(host: string, entries: readonly string[]): boolean {
   const version = isIP(host) as 0 | 4 | 6;
   if (version === 0) return false;

@@ -18,9 +18,9 @@ import { closedOnDispose, type OpenedStore } from './opened-store.ts';
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /**
- * Shows a versioned store as it was at a given time, by the store's clock. Nothing can be written or deleted through the view, but locks
- * can be read and extended. Closing the view closes the store.
- * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions, because its current content would be mistaken for the earlier one.
+ * Returns a view of a versioned store as it was at a given time, by the store's clock. Nothing can be written or deleted through the view,
+ * but locks can be read and extended. Closing the view closes the store.
+ * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions. Otherwise its current content would be mistaken for its past content.
  */
 export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<OpenedStore> {
   const { versions } = store;
@@ -45,9 +45,9 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Ope
 }
 
 /**
- * Looks for evidence of versioning in a bucket whose setting cannot be read. Azure never reports the setting, and read-only credentials may
- * not have the permission. Without versioning, S3, OSS and Azure list the version id `null`, while Google lists a generation for every
- * object.
+ * Infers whether versioning is enabled for a bucket whose versioning setting cannot be read. Azure never reports the setting, and read-only
+ * credentials may lack the permission to read it. Without versioning, S3, OSS and Azure list the version id `null`, while Google lists a
+ * generation for every object.
  */
 async function showsVersioning(versions: StoreVersions): Promise<boolean> {
   try {

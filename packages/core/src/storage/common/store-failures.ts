@@ -11,7 +11,7 @@ export interface RequestFailure {
   status?: number | undefined;
   /** The error code of the service (`NoSuchBucket`) or of the system (`ECONNREFUSED`). */
   reason: string;
-  /** Message of the server or library; any of the `secrets` in it are removed. */
+  /** The message from the server or library. Texts listed in `secrets` are removed from it before it is shown. */
   detail: string;
   requestId?: string | undefined;
   /** Delay requested by the server. */
@@ -36,8 +36,8 @@ export class StoreBusyError extends EtcdOpsError {
 }
 
 /**
- * Thrown if no source provided credentials. The error is retriable, because a cloud's metadata service may just have been slow to respond,
- * and that cannot be distinguished from having none.
+ * Thrown if no source provided credentials. The error is retriable, because a slow cloud metadata service cannot be distinguished from an
+ * absent one.
  */
 export class NoCredentialsError extends EtcdOpsError {
   constructor(details: ErrorDetails) {
@@ -64,7 +64,7 @@ export class WrongAnswerError extends EtcdOpsError {
   }
 }
 
-/** Error codes of S3 and OSS (which share most of them), of node, Azure and Google, grouped by what the user has to do. */
+/** Maps error codes from S3, OSS, Azure, Google and Node to etcd-ops error codes. They are grouped by what the user has to do. */
 const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
   NoSuchBucket: 'STORE_NO_BUCKET',
   PermanentRedirect: 'STORE_NO_BUCKET',
@@ -180,8 +180,8 @@ const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
 };
 
 /**
- * Converts a failed request to an error of the store contract. Never sets a library's error as the cause, because it may contain headers
- * with signatures.
+ * Converts a failed request to one of the errors that `ObjectStore` defines. A library's error is never set as the cause, because it may
+ * contain headers with signatures.
  */
 export function storeFailure(failure: RequestFailure): EtcdOpsError {
   const { action, store, status, reason, requestId } = failure;
@@ -237,7 +237,7 @@ export function parseRetryAfter(value: string | undefined, nowMs: number): numbe
   return Number.isFinite(waitMs) && waitMs >= 0 ? waitMs : undefined;
 }
 
-/** Maps an HTTP status to an error code. No status means that the connection failed, for which Node has many error codes. */
+/** Maps an HTTP status to an error code. An undefined status means that the connection failed, whichever error code Node reported. */
 function codeOfStatus(status: number | undefined): SpecificCode {
   if (status === undefined) return 'STORE_UNREACHABLE';
   if (status === 408) return 'STORE_UNREACHABLE';

@@ -18,7 +18,7 @@ export interface WireRequest {
   method: string;
   url: string;
   headers: Readonly<Record<string, string>>;
-  /** Each chunk of an iterable is sent before the next one is asked for, so its source may use one buffer for all. */
+  /** The request body. For an iterable, each chunk is sent before the next is requested, so the source may reuse one buffer. */
   body?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
 }
 
@@ -30,8 +30,8 @@ export class StoreTimeoutError extends Error {
 }
 
 /**
- * Sends single requests to a store, with an idle timeout. The HTTP clients of the providers' SDKs limit the time of the whole request
- * instead, which large parts on slow connections exceed. This client follows no redirects and never retries.
+ * Sends single requests to a store, with an idle timeout. The providers' SDKs limit the duration of the whole request instead, and a large
+ * upload on a slow connection would exceed that limit. This client follows no redirects and never retries.
  */
 export class StoreHttp {
   readonly #options: StoreHttpOptions;
@@ -48,8 +48,8 @@ export class StoreHttp {
     const outgoing = address.protocol === 'https:' ? httpsRequest(address, options) : httpRequest(address, options);
     return await new Promise<IncomingMessage>((resolve, reject) => {
       let response: IncomingMessage | undefined;
-      // A server that rejects a request early closes the connection while the body is still being sent. Its response is then reported
-      // instead of the broken pipe.
+      // A server that rejects a request early closes the connection while the body is still being sent. In that case, report the server's
+      // response instead of the broken pipe.
       outgoing.on('error', (error) => (response === undefined ? reject(error) : response.destroy(error)));
       outgoing.once('response', (incoming) => {
         response = incoming;

@@ -49,7 +49,7 @@ export interface OpenStoreOptions {
   meter?: StoreMeter | undefined;
   /** Called when a request is sent to a store. The returned function is called when the request ends, with the error if there was one. */
   onRequest?: (() => ((error?: unknown) => void) | undefined) | undefined;
-  /** For interactive commands: how long to keep retrying a store that has never responded, counted from the first failure. */
+  /** How long an interactive command keeps retrying a store that has never responded. The time counts from the first failure. */
   firstAnswerMs?: number;
   /** Aborted when the process stops. All requests to a remote store then end with CANCELLED, including those that are waiting. */
   signal?: AbortSignal | undefined;
