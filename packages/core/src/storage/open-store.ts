@@ -18,8 +18,8 @@ const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Nam
 };
 
 /**
- * Opens the store of a spec without sending a request. The adapter's code is loaded only here, so that a process loads no unused SDK. Open
- * each store only once per process, because its limits apply per instance.
+ * Opens a store from its configuration, without sending a request. The provider's adapter is loaded on demand, so that a process loads no
+ * unused SDK. Open each store only once per process, because each instance enforces its limits separately.
  * @throws EtcdOpsError CONFIG_INVALID for a provider that this version does not support.
  */
 export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {}): Promise<OpenedStore> {
@@ -28,8 +28,8 @@ export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {})
 }
 
 /**
- * Reads the credentials that a spec refers to on this host, as the store would, but sends no request. Profiles are not checked, because the
- * SDK reads them.
+ * Checks that the credentials named in a store's configuration can be read on this host. No request is sent. Profiles are not checked,
+ * because the SDK reads them.
  * @throws EtcdOpsError STORE_CREDENTIALS naming what is missing or unreadable.
  */
 export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
@@ -41,8 +41,8 @@ export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
-    // Limit the concurrent calls to a mount only in services, which are recognised by having a `meter`. A service must keep working for its
-    // other clusters while one mount hangs.
+    // A service must keep working for its other clusters while one mount hangs, so it limits the concurrent calls to each mount. Commands
+    // need no limit. Only services pass a `meter`.
     const limit =
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });

@@ -13,7 +13,7 @@ import { lazily } from '../../base/lazily.ts';
 import { rule } from '../../base/schema-issues.ts';
 import { isKeyPart, KEY_BYTES_MAX } from './key-rules.ts';
 
-/** The smallest part that S3 accepts; also the default of the Go etcd-ops. */
+/** The smallest part that S3 accepts in a multipart upload. It is also the default part size of the Go etcd-ops. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
 const PART_BYTES_MAX = 512 * 1024 * 1024;
 export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;
@@ -50,7 +50,7 @@ const prefixSchema = lazily(() =>
       }),
     ),
 );
-/** An endpoint, which must not contain credentials, or anything after the host that could be mistaken for a path. */
+/** An endpoint URL. It must not contain credentials, and the host must not be followed by anything that looks like a path. */
 const endpointSchema = lazily(() =>
   z
     .string()
@@ -83,15 +83,15 @@ function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpoi
 }
 
 /**
- * Where the credentials are on the hosts that open the store. The spec never contains the secrets themselves. By default, the SDK's
- * credential chain and the environment variables are used.
+ * The location of the credentials on the hosts that open the store. A store's configuration never contains the secrets themselves. By
+ * default, the SDK's credential chain and the environment variables are used.
  */
 const credentialsSchema = lazily(() =>
   z
     .strictObject({
       /** A directory with one file per value (a mounted Kubernetes secret): `accessKeyID`, `secretAccessKey`, ... */
       directory: pathSchema().exactOptional(),
-      /** One JSON file with the same names. */
+      /** A single JSON file whose fields are named like the files in `directory`. */
       file: pathSchema().exactOptional(),
       /** A profile of the SDK's shared configuration. */
       profile: z.string().min(1).max(256).exactOptional(),
@@ -137,7 +137,7 @@ const remoteFields = lazily(() => ({
   sse: encryptionSchema().exactOptional(),
   /** Minimum part size of a multipart upload; parts grow when there would be too many. Smaller objects are uploaded in one piece. */
   partBytes: z.number().int().min(PART_BYTES_MIN).max(PART_BYTES_MAX).exactOptional(),
-  /** Parts of one object uploaded in parallel. Memory: this number times the part size. */
+  /** The maximum number of parts of one object that are uploaded in parallel. An upload needs this number times the part size in memory. */
   partsInFlightMax: z.number().int().min(1).max(64).exactOptional(),
   /** Maximum upload rate of this process to this store. */
   bytesPerSecondMax: positiveInteger().min(1024).exactOptional(),
@@ -156,7 +156,10 @@ const localStoreSchema = lazily(() =>
     provider: z.literal('Local'),
     /** The directory that contains the repositories of all clusters. */
     bucket: pathSchema(),
-    /** Set by the parsers of flags and files when the user probably meant a remote store instead of a directory: `s3://name`. */
+    /**
+     * The remote store that the user probably meant instead of a local directory, such as `s3://name`. It is set while flags and
+     * configuration files are parsed.
+     */
     mistakenFor: pathSchema().exactOptional(),
   }),
 );
@@ -206,7 +209,7 @@ export function resolveStorePaths(spec: StoreSpec, directory: string): StoreSpec
   };
 }
 
-/** Identifies a store's location, as far as the configuration shows it. */
+/** Returns a string that identifies a store's location, based only on its configuration. */
 export function storePlace(spec: StoreSpec): string {
   if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=^\/|[^/])\/+$/, '')}`;
   const { provider, bucket, prefix = '', endpoint = '' } = spec;

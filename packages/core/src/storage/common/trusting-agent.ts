@@ -6,9 +6,9 @@ import { setVariables } from './machine-env.ts';
 let sharedContext: SecureContext | undefined;
 
 /**
- * An HTTPS agent that trusts Node's bundled CAs, the system's CAs, and any further PEM certificates given. By default, Node ignores the
- * system's CAs, which is where a company installs its private CA. The process's defaults are unchanged, so connections to etcd, NATS and
- * Kubernetes are not affected.
+ * An HTTPS agent that trusts Node's bundled CAs, the system's CAs, and any additional PEM certificates. Node ignores the system's CAs by
+ * default, but companies install their private CAs there. The process's defaults are unchanged, so connections to etcd, NATS and Kubernetes
+ * are not affected.
  */
 export class TrustingAgent extends Agent {
   readonly #further: readonly string[];
@@ -19,7 +19,7 @@ export class TrustingAgent extends Agent {
     this.#further = further;
   }
 
-  /** The context is created at the first connection and then kept, because parsing the certificates takes longer than a handshake. */
+  /** Creates the TLS context at the first connection and then reuses it, because parsing the certificates takes longer than a handshake. */
   override createConnection(
     ...[options, done]: Parameters<Agent['createConnection']>
   ): ReturnType<Agent['createConnection']> {
@@ -37,8 +37,8 @@ function createContext(further: readonly string[]): SecureContext {
 }
 
 /**
- * Reads the file in NODE_EXTRA_CA_CERTS. Node reads that file only at startup. That is too early for a command that copies this environment
- * variable from the settings of the installed service.
+ * Reads the file that NODE_EXTRA_CA_CERTS names. Node reads that file only at startup, but a command may set the variable later, from the
+ * settings of the installed service.
  */
 function readExtraCas(): string[] {
   const path = setVariables()['NODE_EXTRA_CA_CERTS'];

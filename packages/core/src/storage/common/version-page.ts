@@ -8,7 +8,10 @@ export interface VersionPage {
   next?: string | undefined;
 }
 
-/** Where a page of versions begins: at the token `next` from the previous page, or else after the key `after`. */
+/**
+ * The start of a page of versions. It is the token `next` from the previous page if there is one, and otherwise the position after the key
+ * `after`.
+ */
 export interface VersionPlace {
   after?: string | undefined;
   next?: string | undefined;
@@ -34,7 +37,7 @@ export function parseVersionPage(body: Buffer): VersionPage {
   return { versions, next: JSON.stringify([decode(keyMarker), decode(element(rest, 'NextVersionIdMarker') ?? '')]) };
 }
 
-/** Returns the two markers that request the page `next`, or the first page after a key. */
+/** Returns the key marker and the version id marker with which to request a page of versions. */
 export function versionMarkers({ after, next }: VersionPlace): { key?: string; versionId?: string } {
   if (next === undefined) return after === undefined ? {} : { key: after };
   const [key, versionId] = JSON.parse(next) as [string, string];

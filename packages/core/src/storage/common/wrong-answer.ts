@@ -1,7 +1,7 @@
 /** Maximum number of bytes searched for the root element of a document. */
 const HEAD_BYTES_MAX = 2048;
 const TAIL_BYTES_MAX = 256;
-/** The maximum length of an element name that is quoted in a message. It is above the length of any element name of S3 and OSS. */
+/** The maximum length of an XML element name to quote in a message. All element names of S3 and OSS are shorter. */
 const NAME_CHARACTERS_MAX = 64;
 
 /**
@@ -20,8 +20,8 @@ export interface WireAnswer {
 }
 
 /**
- * The successful response that a service's API reference defines for an operation. `body` is the root element of a document, `none`, or
- * `object` for the bytes of an object (and for HEAD, which has no body).
+ * The successful response that a service's API reference defines for an operation. `body` is the name of an XML root element, `none` for no
+ * body, or `object` for an object's content. A HEAD request also uses `object`, although its response has no body.
  */
 export interface DefinedAnswer {
   status: readonly number[];
@@ -62,8 +62,8 @@ export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>)
 
 /**
  * Checks that an error response came from the store. The error responses of S3 and OSS are either empty, or XML documents with the root
- * element `Error`. A 404 page from another server must not be mistaken for a missing object. For example, a pin that seems to be missing
- * would no longer protect its backups.
+ * element `Error`. A 404 page from another server must not be mistaken for a missing object. For example, if the record that pins a backup
+ * seemed to be missing, that backup could be deleted.
  * @throws WrongAnswer
  */
 export function assertRefusal(answer: WireAnswer): void {

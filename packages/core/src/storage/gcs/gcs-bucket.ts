@@ -52,8 +52,9 @@ const CONTENT_TYPE = 'application/octet-stream';
 /**
  * A bucket of Google Cloud Storage. All requests follow the reference of the JSON API, and "Perform resumable uploads".
  *
- * A large object is sent as a resumable upload. Uploading parts in parallel and composing them is avoided, because each part would be an
- * object that cannot be deleted from a locked bucket. An unfinished resumable upload costs nothing, and expires after a week.
+ * A large object is sent as a resumable upload. An unfinished resumable upload costs nothing, and expires after a week. The alternative
+ * would be to upload parts in parallel and compose them. But each part would then be an object, which cannot be deleted from a locked
+ * bucket.
  */
 export class GcsBucket implements RemoteBucket {
   readonly limits: BucketLimits;
@@ -81,7 +82,7 @@ export class GcsBucket implements RemoteBucket {
     return this.#connection.description;
   }
 
-  /** Uses a multipart request, whose metadata carries a CRC-32C that the service checks against the content. */
+  /** Uploads an object with a multipart request. The request's metadata carries a CRC-32C, which the service checks against the content. */
   async put(
     key: string,
     content: Uint8Array,
@@ -311,7 +312,10 @@ export class GcsBucket implements RemoteBucket {
     return `${this.#path}/o/${encodeURIComponent(key)}`;
   }
 
-  /** Throws if the bucket is missing. For a request that needs no existing object, a 404 can only mean that the bucket does not exist. */
+  /**
+   * Throws if the bucket is missing. Use it for requests that do not refer to an existing object, where a 404 can only mean a missing
+   * bucket.
+   */
   #requireBucket<Result>(action: string, result: Result | 'no bucket'): Result {
     if (result !== 'no bucket') return result;
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });

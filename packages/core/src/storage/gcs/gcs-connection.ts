@@ -64,7 +64,8 @@ export class GcsConnection implements Dialect {
     const error = jsonOf(answer)?.['error'] as
       | { code?: number; message?: string; errors?: { reason?: string }[] }
       | undefined;
-    // The error responses to downloads and uploads may be plain text. Only this header then shows that they came from Google.
+    // The error responses to downloads and uploads may be plain text. In that case, only the header checked here shows that they came from
+    // Google.
     if (error?.code !== status && headers['x-guploader-uploadid'] === undefined) return undefined;
     const detail = error?.message ?? body.toString();
     if (status === 401) return { reason: 'authError', detail };

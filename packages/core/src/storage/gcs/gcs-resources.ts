@@ -105,7 +105,9 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
   });
 }
 
-/** Returns the lock that an object's holds, its own retention or the bucket's policy give it, if any. */
+/**
+ * Returns an object's lock, if any. A lock can come from a hold on the object, from the object's retention, or from the bucket's policy.
+ */
 export function lockOf(object: GcsObject): ObjectLock | undefined {
   const legalHold = object.temporaryHold === true || object.eventBasedHold === true;
   const ownMs = Date.parse(object.retention?.retainUntilTime ?? '') || 0;
@@ -115,7 +117,10 @@ export function lockOf(object: GcsObject): ObjectLock | undefined {
   return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
 }
 
-/** Adds the mode to a lock that comes from the bucket's retention policy. If the bucket is unreadable, assumes the weaker `governance`. */
+/**
+ * Sets the mode of a lock that comes from the bucket's retention policy. If the bucket's metadata cannot be read, the weaker mode,
+ * `governance`, is assumed.
+ */
 export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undefined): ObjectLock {
   const mode = bucket?.retentionPolicy?.isLocked === true ? 'compliance' : 'governance';
   return { ...lock, mode, ofBucket: bucket?.objectRetention?.mode !== 'Enabled' };
@@ -145,7 +150,10 @@ export function factsOf(bucket: GcsBucketResource): BucketFacts {
  */
 const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'daysSinceCustomTime', 'customTimeBefore'];
 
-/** Converts one Google lifecycle rule, which has no name and may have several prefixes. Source: "Object Lifecycle Management". */
+/**
+ * Converts one Google lifecycle rule. Unlike the rules of S3, it has no name and may have several prefixes. Source: "Object Lifecycle
+ * Management".
+ */
 function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
   const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
   const withEffect = (effect: object | undefined): LifecycleRule[] =>

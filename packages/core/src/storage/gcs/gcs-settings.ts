@@ -21,7 +21,10 @@ export interface GoogleCredential extends Record<string, unknown> {
   type: keyof typeof FIELDS_OF_TYPE;
 }
 
-/** `sdk`: the library's own chain, which is the file of `gcloud auth application-default login`, then the metadata server. */
+/**
+ * The identity for requests to Google. `sdk` lets the auth library find it: first in the file that `gcloud auth application-default login`
+ * writes, and then from the metadata server.
+ */
 export type GcsIdentity = GoogleCredential | 'sdk' | 'anonymous';
 
 export interface GcsSettings {
@@ -65,7 +68,8 @@ export class GcsSettingsSource {
     const endpoint = originOf(
       this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
     );
-    // Google always uses TLS, so this endpoint is an emulator. It needs no token, and a token must not be sent unencrypted.
+    // Google always uses TLS, so a plain HTTP endpoint must be an emulator. An emulator needs no token, and a token must not be sent
+    // unencrypted.
     if (endpoint.startsWith('http:')) return { endpoint, identity: 'anonymous' };
     if (path === undefined) return { endpoint, identity: 'sdk' };
     const text = await readCredentialFile(path);

@@ -10,8 +10,8 @@ import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { GcsIdentity } from './gcs-settings.ts';
 
 /**
- * The OAuth scope. It is broad because a token with only storage scopes cannot be exchanged for a service account's token. The identity's
- * IAM roles decide what it may do.
+ * The OAuth scope. It is broad because a token with only storage scopes cannot be exchanged for a service account's token. Access is still
+ * limited by the identity's IAM roles.
  */
 const SCOPES = ['https://www.googleapis.com/auth/cloud-platform'];
 const TOKEN_TIMEOUT_MS = 30_000;

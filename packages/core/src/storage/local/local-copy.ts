@@ -70,7 +70,10 @@ export async function writeStream(
   }
 }
 
-/** Appends to a file that is synced when it is complete. With I/O throttling, each piece is synced immediately unless it is small. */
+/**
+ * Appends to a file. The file is normally synced only when it is complete. With I/O throttling, each write is synced immediately unless it
+ * is small.
+ */
 export async function append(file: FileHandle, bytes: Uint8Array): Promise<void> {
   const pace = paceFor(file);
   if (pace === undefined || bytes.length < TRANSFER_BYTES_MIN) return await file.appendFile(bytes);

@@ -76,8 +76,8 @@ export async function linkIfAbsent(temporary: string, target: string): Promise<'
       cause: error,
     });
   } finally {
-    // The directory is synced even if the file already existed, because its creator may not have synced it yet, and the caller relies on
-    // the file being durable.
+    // Sync the directory even if the file already existed. The process that created the file may not have synced the directory yet, and the
+    // caller relies on the file being durable.
     await syncDirectory(dirname(target));
   }
 }

@@ -71,7 +71,7 @@ function sortName(entry: Dirent): string {
 
 function isWanted(key: string, after: string | undefined): boolean {
   if (after === undefined || key > after) return true;
-  // A folder that sorts before `after` still contains later keys if `after` is inside it.
+  // A folder's name may sort before the key `after` and still contain later keys. That happens if `after` is inside the folder.
   return key.endsWith('/') && after.startsWith(key);
 }
 

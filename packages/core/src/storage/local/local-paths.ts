@@ -6,7 +6,10 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { isNotThere, systemErrorCode } from '../common/local-errors.ts';
 
-/** Prefix of files that are being written. It begins with a dot, which no part of a key does. */
+/**
+ * The name prefix of files that are still being written. It cannot collide with an object key, because no segment of a key begins with a
+ * dot.
+ */
 export const TEMPORARY_PREFIX = '.etcd-ops-tmp-';
 const DIRECTORY_MODE = 0o700;
 
@@ -51,8 +54,8 @@ function assertInside(realRoot: string, relative: string, real: string): string 
 export class DirectoryMaker {
   readonly #root: string;
   /**
-   * The directories that this process has created or synced. An existing directory is synced once, because its creator may have crashed
-   * before syncing it.
+   * The directories that this process has created or synced. A directory that already exists is synced once too, because the process that
+   * created it may have crashed before syncing it.
    */
   readonly #durable = new Set<string>();
 
@@ -117,9 +120,9 @@ export function parentOf(relative: string): string {
 }
 
 /**
- * Changes the owner of a file that root has created to the owner of its directory. Objects are readable only by their owner, so after `sudo
- * etcd-ops pin` the service could otherwise not read its own repository. If root cannot change the owner, as on NFS with root_squash, the
- * file is left unchanged.
+ * When root creates a file, gives it to the owner of its directory. Objects are readable only by their owner, so without this step the
+ * service could not read what `sudo etcd-ops pin` wrote. If root cannot change the owner, as on NFS with root_squash, the file is left
+ * unchanged.
  */
 export async function inheritOwner(path: string): Promise<void> {
   if (process.getuid?.() !== 0) return;

@@ -19,9 +19,9 @@ interface Target {
 }
 
 /**
- * Checks that `bytes` more of an object fit on the disk, and returns how many further bytes would fit. `writtenBytes` of the object are
- * already on the disk.
- * @throws EtcdOpsError STORE_FAILED if they do not fit.
+ * Checks that the next `bytes` of an object fit on the disk, and returns how much more would fit after them. `writtenBytes` is the part of
+ * the object that is already on the disk.
+ * @throws EtcdOpsError STORE_FAILED if the bytes do not fit.
  */
 export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
   let space = await readDiskSpace(folder);

@@ -45,9 +45,9 @@ const FILE_MODE = 0o600;
 const UNLIMITED: Limit = (work) => work();
 
 /**
- * Stores objects as files below a directory. A write goes to a hidden temporary file in the object's own directory. The file is synced,
- * then renamed (or linked, if it must not replace another), and the directory is synced. An object is therefore either complete and
- * durable, or absent.
+ * Stores objects as files below a directory. Each write goes to a hidden temporary file next to the object. The file is synced and renamed,
+ * and then the directory is synced. If the write must not replace an existing object, a hard link is used instead of the rename. An object
+ * is therefore either complete and durable, or absent.
  */
 export class LocalStore implements ObjectStore {
   readonly capabilities = { conditionalPut: true, multipart: false, objectLock: false };
@@ -219,8 +219,8 @@ export class LocalStore implements ObjectStore {
   async #move(path: string, key: string, bytes: number): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
     const target = join(directory, basename(key));
-    // Check the disk space although a move needs none. The file changes from temporary to permanent, and permanent files must leave more
-    // space free than temporary files.
+    // A move needs no disk space, but check the free space anyway. The move turns a temporary file into a permanent file, and the limit for
+    // permanent files is stricter.
     if (this.#keepsReserve) await requireObjectRoom({ key, folder: directory }, 0, bytes);
     const isMoved = await renameOnDevice(path, target);
     if (isMoved) await inheritOwner(target);
@@ -236,8 +236,7 @@ export class LocalStore implements ObjectStore {
       await inheritOwner(target);
       return result;
     } finally {
-      // Remove the temporary file, which no longer exists if the rename succeeded. Ignore errors, so that they do not hide an error of the
-      // write.
+      // Remove the temporary file, in case the rename did not happen. Ignore errors, so that they do not hide an error of the write.
       await rm(temporary, { force: true }).catch(() => undefined);
     }
   }
@@ -254,8 +253,8 @@ export class LocalStore implements ObjectStore {
   }
 
   /**
-   * Runs a long write. It first waits until the file system responds, and then writes outside the mount's limit of concurrent calls.
-   * Occupying a slot of that limit for the whole write would delay deltas, and could block reading the source data from the same mount.
+   * Runs a long write. It waits until the file system responds, but the write itself does not count against the limit on concurrent calls
+   * to the mount. If it did, it would delay the upload of deltas, and could block reading its own source from the same mount.
    */
   async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));

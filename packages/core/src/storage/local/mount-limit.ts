@@ -2,13 +2,10 @@ import { readFileSync } from 'node:fs';
 import { Semaphore } from '../../base/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 
-/** Runs work that has at most one call to the file system in flight. */
+/** Runs work under a mount's concurrency limit. The work must make only one file system call at a time. */
 export type Limit = <Result>(work: () => Promise<Result>, signal?: AbortSignal) => Promise<Result>;
 
-/**
- * The maximum number of concurrent calls to one mount, which is a quarter of the threads that a service is started with
- * (UV_THREADPOOL_SIZE).
- */
+/** The maximum number of concurrent calls to one mount. It is a quarter of a service's thread pool (UV_THREADPOOL_SIZE). */
 const CALLS_MAX = 4;
 
 const slotsByMount = new Map<string, Semaphore>();

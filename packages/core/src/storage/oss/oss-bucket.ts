@@ -195,8 +195,8 @@ export class OssBucket implements RemoteBucket {
   }
 
   /**
-   * Returns the lock of an object. A bucket has either locks on individual objects, or one retention policy that counts days from when each
-   * object was written.
+   * Returns the lock of an object. A bucket either locks objects individually, or has one retention policy. Such a policy locks each object
+   * for a number of days after it was written.
    */
   async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
     const worm = await readWorm(this.#calls, this.#bucket, options);

@@ -42,7 +42,7 @@ export class OssCalls {
       bucket: string;
       chain: OssCredentialChain;
       transport: OssTransport;
-      /** Returns the endpoint. It may come with the credentials, unless it is configured. */
+      /** Returns the endpoint. If none is configured, it may be taken from the credentials. */
       locate: (credentials: OssCredentials) => OssEndpoint;
     },
   ) {
@@ -57,7 +57,7 @@ export class OssCalls {
     return this.#sdk.endpoint.url;
   }
 
-  /** The difference between the server's clock and ours in its last response, in whole seconds. */
+  /** How far the server's clock was ahead of this host's clock in the most recent response. The precision is one second. */
   get clockAheadMs(): number | undefined {
     return this.#clockAheadMs;
   }

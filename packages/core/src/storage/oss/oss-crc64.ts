@@ -55,7 +55,8 @@ export function crc64(bytes: Uint8Array): string {
 
 /** Returns the checksum of two concatenated pieces; the second has `secondBytes` bytes. */
 export function combineCrc64(first: string, second: string, secondBytes: number): string {
-  // Appending zeros to the first piece is a linear map of its checksum; the map is squared for each bit of their number.
+  // Appending zero bytes to the first piece changes its checksum by a linear map. To append n bytes, square the one-byte map once for each
+  // bit of n.
   let map = oneZeroByte();
   let crc = BigInt(first);
   for (let left = BigInt(secondBytes); left > 0n; left >>= 1n) {

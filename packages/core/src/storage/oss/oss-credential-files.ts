@@ -9,8 +9,8 @@ import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 const FILE_BYTES_MAX = 64 * 1024;
 
 /**
- * Reads the Go etcd-ops' directory of files, or gardener's JSON file: `accessKeyID`, `accessKeySecret`, `storageEndpoint`, and our additions
- * `securityToken` and `region`.
+ * Reads credentials from a directory of files, as the Go etcd-ops uses, or from a JSON file, as Gardener uses. Those tools define
+ * `accessKeyID`, `accessKeySecret` and `storageEndpoint`. This version also accepts `securityToken` and `region`.
  */
 export function credentialPlace(place: CredentialPlace): OssCredentialSource {
   const files = new CredentialFiles(place);
@@ -46,9 +46,9 @@ const profilesSchema = z.object({
 });
 
 /**
- * Reads credentials from the configuration file of the `aliyun` CLI. Only profiles with the mode `AK` or `StsToken` are supported. Without
- * a profile name, it uses the CLI's current profile, and returns nothing if that profile has another mode. An unsupported profile that is
- * requested by name is an error.
+ * Reads credentials from the configuration file of the `aliyun` CLI. Only profiles with the mode `AK` or `StsToken` are supported. If no
+ * profile is named, the CLI's current profile is used, and an unsupported mode yields no credentials. If a profile is named, an unsupported
+ * mode is an error.
  */
 export function credentialProfile(path: string, wanted: string | undefined): OssCredentialSource {
   const name = wanted === undefined ? `the file ${path}` : `the profile ${wanted} of ${path}`;

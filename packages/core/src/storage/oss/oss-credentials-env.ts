@@ -14,8 +14,8 @@ export const KEY_VARIABLES = [
 
 /**
  * Lists the places in which to look for an OSS access key, in order. If the store's configuration names a source (`named`), only that
- * source is used. The same holds for `ALICLOUD_APPLICATION_CREDENTIALS` and `..._JSON`. Otherwise the order is: environment variables, OIDC
- * role, CLI profile, ECS instance role.
+ * source is used. A source named by `ALICLOUD_APPLICATION_CREDENTIALS` or `..._JSON` is also used exclusively. Otherwise the order is:
+ * environment variables, OIDC role, CLI profile, ECS instance role.
  */
 export function ossCredentialSources(
   named: { directory?: string; file?: string; profile?: string } | undefined,
@@ -37,7 +37,10 @@ export function ossCredentialSources(
   ];
 }
 
-/** Endpoint and region from the environment, used if neither the configuration nor the key's source has them. */
+/**
+ * Returns the endpoint and region from the environment variables. They apply only if neither the store's configuration nor its credentials
+ * specify them.
+ */
 export function ossPlaceOfEnvironment(env: Environment = process.env): { endpoint?: string; region?: string } {
   const endpoint = readVariable(env, 'OSS_ENDPOINT');
   const region = readVariable(env, 'OSS_REGION') ?? readVariable(env, 'ALIBABA_CLOUD_REGION_ID');

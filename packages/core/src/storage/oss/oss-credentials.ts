@@ -5,17 +5,17 @@ import { NoCredentialsError } from '../common/store-failures.ts';
 export interface OssCredentials {
   accessKeyId: string;
   accessKeySecret: string;
-  /** Only temporary keys have one. */
+  /** The security token. Only temporary access keys have one. */
   securityToken?: string;
   expiresAtMs?: number;
   /** Endpoint and region for the key, if its source has them. */
   endpoint?: string;
   region?: string;
-  /** The region of a profile. It applies to all Alibaba Cloud services, so the bucket may be in another region. */
+  /** The region of a CLI profile. It is only a default for all Alibaba Cloud services, so the bucket may be in another region. */
   defaultRegion?: string;
 }
 
-/** One possible source of a key. */
+/** One possible source of an OSS access key. */
 export interface OssCredentialSource {
   /** Description for people: `the directory /data`. Contains no secret. */
   readonly name: string;
@@ -30,12 +30,12 @@ export interface OssCredentialSource {
 const REREAD_INTERVAL_MS = 10_000;
 /** Temporary keys are renewed this long before they expire. */
 const RENEWED_BEFORE_MS = 5 * 60_000;
-/** Minimum interval between renewals while the source only has a key that expires soon. */
+/** The minimum interval between attempts to renew an access key, if the source keeps returning a key that expires soon. */
 const RENEWAL_INTERVAL_MS_MIN = 30_000;
 
 /**
- * Provides the key of the first source that has one. Reads it again regularly, so that changed files and expiring keys are replaced without
- * a restart.
+ * Provides the access key from the first source that has one. The key is read again periodically, so that rotated or expiring keys are
+ * replaced without a restart.
  */
 export class OssCredentialChain {
   readonly #sources: readonly OssCredentialSource[];
@@ -96,8 +96,8 @@ export class OssCredentialChain {
   }
 
   /**
-   * Reads the access key from one source. If the source fails temporarily, such as a metadata service or a file that is being replaced, the
-   * current key is kept while it is valid.
+   * Reads the access key from one source. A source can fail temporarily, for example while its file is being replaced. The current key is
+   * then kept for as long as it is valid.
    */
   async #ask(source: OssCredentialSource): Promise<OssCredentials | undefined> {
     try {

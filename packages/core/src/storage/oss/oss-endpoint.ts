@@ -4,9 +4,9 @@ import type { OssAddressing } from '../common/store-spec.ts';
 
 /** Where requests for an OSS bucket are sent. */
 export interface OssEndpoint {
-  /** Including its scheme: `https://oss-cn-hangzhou.aliyuncs.com`. */
+  /** The endpoint's URL, including the scheme, such as `https://oss-cn-hangzhou.aliyuncs.com`. */
   url: string;
-  /** `cn-hangzhou`; V4 signatures depend on it. Undefined when it is neither configured nor visible in the endpoint. */
+  /** The region, such as `cn-hangzhou`, which V4 signatures need. It is undefined if it is neither configured nor part of the endpoint. */
   region: string | undefined;
   addressing: OssAddressing;
 }
@@ -22,9 +22,9 @@ interface EndpointSettings {
 const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com$/;
 
 /**
- * Parses an endpoint. The scheme of `given` defaults to https, and a bucket name before the host is removed. Without an endpoint, the
- * region's public endpoint is used. By default, requests put the bucket name before the host, or into the path if the host is an IP
- * address.
+ * Parses the endpoint `given`. The scheme defaults to https. If the host name begins with the bucket name, that prefix is removed. Without
+ * an endpoint, the region's public endpoint is used. By default, requests put the bucket name before the host, or into the path if the host
+ * is an IP address.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 export function parseOssEndpoint(

@@ -20,7 +20,7 @@ interface OssRejection {
   code: string;
   message: string;
   requestId: string | undefined;
-  /** The bucket's actual endpoint, if it is a different one. */
+  /** The bucket's actual endpoint, if the request was sent to the wrong endpoint. */
   endpoint: string | undefined;
 }
 

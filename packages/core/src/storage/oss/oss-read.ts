@@ -15,8 +15,8 @@ interface ReadRequest extends RequestOptions, VersionChoice {
 type Body = AsyncIterable<Buffer> & { destroy(): void };
 
 /**
- * Downloads an object or a range. If a range is not completely inside the object, OSS sends the whole object, unless the request asks for
- * standard range handling. If the server ignores that too, the extra bytes are dropped here.
+ * Downloads an object or a byte range. By default, OSS sends the whole object if a range extends beyond its end, so the request asks for
+ * standard range handling. If the server ignores that option, this function drops the extra bytes.
  */
 export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
   const { key, range, signal } = wanted;

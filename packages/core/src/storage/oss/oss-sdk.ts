@@ -6,8 +6,8 @@ import type { OssEndpoint } from './oss-endpoint.ts';
 import type { OssTransport } from './oss-transport.ts';
 
 /**
- * The parts of Alibaba's SDK that etcd-ops uses to sign requests, and to write and parse their XML. The SDK's own type definitions omit
- * half of them. Its retries, timeouts, HTTP client, key renewal and error parsing are disabled or bypassed.
+ * The parts of Alibaba's SDK that etcd-ops uses to sign requests, and to write and parse XML. They are declared here because the SDK's type
+ * definitions omit half of them. The SDK's retries, timeouts, HTTP client, key renewal and error parsing are disabled or bypassed.
  */
 
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
@@ -65,7 +65,10 @@ export interface OssSdk {
     isTruncated: string;
     nextPartNumberMarker?: string;
   }>;
-  /** Sends any request. It is used for operations that the SDK has no method for, or whose method loses the order of the response. */
+  /**
+   * Sends an arbitrary request. It is used if the SDK has no method for an operation, or if the SDK's method would reorder the entries of
+   * the response.
+   */
   request(request: {
     method: 'GET' | 'PUT';
     bucket: string;
@@ -97,7 +100,8 @@ export function ossSdk(
     return new loaded({
       accessKeyId,
       accessKeySecret,
-      // Without a renewal function the SDK prints a warning. Keys are renewed elsewhere, so this function is never needed.
+      // The SDK prints a warning unless it gets a function that renews the access key. That function is never needed, because etcd-ops
+      // renews keys itself.
       ...(securityToken === undefined
         ? {}
         : {

@@ -14,7 +14,7 @@ export interface OssExchange {
   failure?: unknown;
 }
 
-/** The fields that are used from the request that the SDK passes to its HTTP client. */
+/** The request that the SDK passes to its HTTP client. Only the fields that etcd-ops uses are declared. */
 interface SdkRequest {
   method: string;
   headers: Record<string, string | number | undefined>;
@@ -34,8 +34,9 @@ interface SdkResponse {
 const EMPTY_ANSWER = Buffer.from('<Answer><Empty/></Answer>');
 
 /**
- * Replaces the SDK's HTTP client. That client cannot be cancelled, does not return the body of a refused download, and ignores proxies. It
- * also has no idle timeout, only one for the whole request, which large parts on slow connections exceed.
+ * Replaces the SDK's HTTP client. The SDK's client cannot be cancelled, does not return the body of a refused download, and ignores
+ * proxies. It also has no idle timeout. It only limits the duration of the whole request, and a large upload on a slow connection would
+ * exceed that limit.
  */
 export class OssTransport {
   readonly #http: StoreHttp;
@@ -45,7 +46,7 @@ export class OssTransport {
     this.#http = new StoreHttp(options);
   }
 
-  /** Assigns the SDK requests that `work` makes to this exchange. */
+  /** Runs `work`, and associates the SDK requests that it makes with the given `OssExchange`. */
   async during<T>(exchange: OssExchange, work: () => Promise<T>): Promise<T> {
     return await this.#exchanges.run(exchange, work);
   }
@@ -54,7 +55,7 @@ export class OssTransport {
     this.#http.close();
   }
 
-  /** The only method of its HTTP client that the SDK calls. */
+  /** Sends a request. This is the only method that the SDK calls on an HTTP client. */
   async request(url: string, request: SdkRequest): Promise<SdkResponse> {
     const exchange = this.#exchanges.getStore() ?? {};
     try {

@@ -21,7 +21,7 @@ export interface BehaviourResult {
   answer: 'yes' | 'no' | 'unknown';
   /** For `no` and `unknown`: what the store did instead, or its error. */
   seen?: LocalizedText | EtcdOpsError;
-  /** Set when the test was skipped: names the prerequisite behaviour whose own test did not pass. */
+  /** Set if the test was skipped because the test of a prerequisite did not pass. The value names the prerequisite. */
   lacks?: BehaviourName;
 }
 
@@ -64,7 +64,7 @@ export async function probeStore(
   }
   if (await remove()) return { results, isClean: true };
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
-  // Wait for the trial lock to expire. The only object that can be left is the one that the last test locked for a few seconds.
+  // The test of object locks has locked an object for a few seconds. No other object can be left, so wait for that lock to expire.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {
     results,
@@ -76,7 +76,7 @@ export async function probeStore(
 }
 
 /**
- * Runs one case, and adds the keys that it may have written to `written`.
+ * Tests one behaviour of the store, and adds the object keys that the test may have written to `written`.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function tryBehaviour(

@@ -46,13 +46,18 @@ export type BehaviourName =
 export interface Behaviour {
   /** Prerequisites, which come earlier in the list. The case is skipped unless they all passed. */
   needs?: readonly BehaviourName[];
-  /** Set if backups work without this behaviour. A missing permission then does not count against the store. */
+  /**
+   * Set if backups work without this behaviour. If the test is denied for lack of a permission, the store is then not reported as faulty.
+   */
   isOptional?: boolean;
   /** Returns undefined if the store has the behaviour. A thrown store error also counts as a result (see `tryBehaviour`). */
   run(trial: Trial): Promise<Doubt | undefined>;
 }
 
-/** What etcd-ops relies on in a store. `check --full-probe` runs these cases on a user's bucket, and the tests on every adapter. */
+/**
+ * The store behaviours that etcd-ops relies on, each with a test. `check --full-probe` runs the tests on a user's bucket, and the test
+ * suite runs them on every adapter.
+ */
 export const STORE_BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   read: { run: readsRanges },
   replace: { needs: ['read'], run: replacesObjects },
@@ -60,7 +65,7 @@ export const STORE_BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   listing: { run: listsAtOnce },
   deletion: { run: deletesObjects },
   order: { needs: ['listing'], run: listsInOrder },
-  // This test needs deletion, because its many objects would otherwise be left behind.
+  // This test creates many objects, so it runs only if the store can delete them again.
   paging: { needs: ['listing', 'order', 'deletion'], run: listsAllPages },
   large: { needs: ['read'], run: storesLargeObjects },
   versions: { needs: ['read', 'replace'], isOptional: true, run: keepsVersions },

@@ -11,14 +11,14 @@ export const REMOTE_PROVIDERS = {
     metadataVariable: 'AWS_EC2_METADATA_DISABLED',
     settings: (z) => ({
       /**
-       * Uses `host/bucket/key` instead of `bucket.host/key`. The default is `bucket.host` for known clouds. For other servers, it is
+       * Uses `host/bucket/key` instead of `bucket.host/key`. Known clouds default to `bucket.host/key`. For other servers, the style is
        * detected with one request.
        */
       forcePathStyle: z.boolean().exactOptional(),
       /**
-       * Checksum sent with uploads in addition to the signature. `crc32`: S3 itself stores it. `md5`: Content-MD5, for servers that do not
-       * support the newest features of S3. Default: `crc32` for Amazon's own endpoints; elsewhere `md5` for small objects and the signed
-       * SHA-256 for parts.
+       * The checksum to send with uploads, in addition to the signature. With `crc32`, S3 stores the checksum. `md5` sends Content-MD5, for
+       * servers that lack the newest features of S3. Amazon's endpoints default to `crc32`. Other servers default to `md5` for small
+       * objects, and to the signed SHA-256 for parts of multipart uploads.
        */
       checksums: z.enum(['crc32', 'md5', 'none']).exactOptional(),
     }),
@@ -34,8 +34,8 @@ export const REMOTE_PROVIDERS = {
     metadataVariable: 'ALIBABA_CLOUD_ECS_METADATA_DISABLED',
     settings: (z) => ({
       /**
-       * Where requests contain the bucket's name: `bucket.host/key`, `host/bucket/key`, or nowhere, because the host is a domain bound to
-       * the bucket. Default: before the host, or in the path if the endpoint is an IP address.
+       * Where a request carries the bucket's name. `virtual` uses `bucket.host/key`, and `path` uses `host/bucket/key`. `cname` omits the
+       * name, because the host is a domain bound to the bucket. The default is `virtual`, or `path` if the endpoint is an IP address.
        */
       addressing: z.enum(['virtual', 'path', 'cname']).exactOptional(),
     }),
@@ -74,7 +74,7 @@ export const REMOTE_PROVIDER_NAMES = Object.keys(REMOTE_PROVIDERS) as RemoteProv
 export const STORE_PROVIDERS = ['Local', ...REMOTE_PROVIDER_NAMES] as const;
 export type StoreProvider = (typeof STORE_PROVIDERS)[number];
 
-/** Returns a provider's entry, widened to the common type, for code that serves any provider. */
+/** Returns a provider's entry in `REMOTE_PROVIDERS`, with a type that is common to all providers. */
 export function providerOf(name: RemoteProviderName): RemoteProvider {
   return REMOTE_PROVIDERS[name];
 }

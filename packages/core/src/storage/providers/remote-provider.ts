@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 
-/** How a flag of the command line sets one of a provider's own settings. */
+/** Defines how a command-line flag sets a provider-specific setting. */
 export interface ProviderFlag {
   setting: string;
   /**
@@ -10,22 +10,24 @@ export interface ProviderFlag {
   values?: Readonly<Record<string, string | boolean>>;
 }
 
-/** The description of an object storage provider that is available without loading its adapter. */
+/** Describes an object storage provider. The description can be used without loading the provider's adapter. */
 export interface RemoteProvider {
   /** The URL schemes of the provider, as in `s3://bucket/folder`. Messages show the first one. */
   schemes: readonly [string, ...string[]];
   /** Prefixes of the environment variables that hold the provider's credentials and endpoint, such as `AWS_`. */
   variables: readonly string[];
-  /** The environment variables from which its client takes the region if no setting names one. */
+  /** The environment variables from which the provider's client reads the region if none is configured. */
   regionVariables?: readonly string[];
-  /** The environment variable that keeps its client from asking the cloud's metadata service for credentials. */
+  /** The environment variable that stops the provider's client from requesting credentials from the cloud's metadata service. */
   metadataVariable: string;
   /**
    * Returns the schema of the provider-specific settings. zod is passed in, so that help and shell completion can read the provider table
    * without loading zod.
    */
   settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
-  /** The flags for those settings, by option name (`storeAddressing`). Flags of other providers are ignored. */
+  /**
+   * The flags for the provider-specific settings, keyed by option name, such as `storeAddressing`. Flags of other providers are ignored.
+   */
   flags: Readonly<Record<string, ProviderFlag>>;
   /** The path that may follow the host in an endpoint, if any. `shown` is its form in messages: `/<account>`. */
   endpointPath?: { pattern: RegExp; shown: string };

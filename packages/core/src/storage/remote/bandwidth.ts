@@ -7,7 +7,7 @@ import { monotonicMs, type Clock } from '../../base/clock.ts';
 export class Bandwidth {
   readonly #bytesPerMs: number;
   readonly #clock: Clock;
-  /** The time at which all bytes sent so far fit within the rate limit. */
+  /** The earliest time at which more bytes may be sent without exceeding the rate limit. */
   #paidUntilMs = 0;
 
   constructor(bytesPerSecondMax: number, clock: Clock) {

@@ -1,15 +1,17 @@
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /**
- * The number of test puts that a server must accept before it is considered to ignore the "if absent" condition. One test is not enough. If
- * the put is retried, the retry layer mistakes the existing object for the result of its own earlier attempt, and hides the rejection.
+ * The number of test puts that a server must wrongly accept before it is considered to ignore the "if absent" condition. One test is not
+ * enough, because a retry can hide a rejection. The retry layer would mistake the existing object for the result of its own earlier
+ * attempt.
  */
 const TRIALS = 3;
 
 /**
- * Implements puts that must not overwrite an object. A server that does not support the condition may ignore it, and two callers would then
- * both get `created`. So the condition is tested first: the first created object is put again with the same bytes, which a server that
- * honours the condition rejects. With any other server, this class can only check whether the object exists before it writes.
+ * Implements puts that must not overwrite an object. A server that does not support the "if absent" condition may ignore it, and two
+ * callers would then both get `created`. To test the server, this class repeats its first successful put with the same bytes. A server that
+ * honours the condition rejects the repeat. If the server does not, this class falls back to checking whether an object exists before
+ * writing it.
  */
 export class ConditionalPuts {
   readonly #bucket: RemoteBucket;

@@ -1,7 +1,7 @@
 import type { RequestName } from '../common/store-meter.ts';
 import type { RemoteBucket, RequestOptions } from './remote-bucket.ts';
 
-/** Wraps a single request. `bytes`: size of the uploaded content. `isStream`: that content can be sent only once. */
+/** Wraps a single request. `bytes` is the size of the uploaded content. `isStream` is set if that content can be sent only once. */
 export type AroundRequest = <Result>(
   request: { name: RequestName; bytes: number; isStream?: boolean; signal: AbortSignal | undefined },
   send: () => Promise<Result>,

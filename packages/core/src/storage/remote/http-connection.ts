@@ -14,7 +14,7 @@ const SOCKETS_MAX = 256;
 export interface HttpAnswer {
   status: number;
   headers: IncomingHttpHeaders;
-  /** Empty while `stream` is set. */
+  /** The response body. It is empty if the body is delivered through `stream`. */
   body: Buffer;
   /** The unread content of a download. */
   stream?: IncomingMessage;
@@ -26,14 +26,14 @@ export type ServiceRejection = Pick<RequestFailure, 'reason' | 'detail' | 'reque
 /** The provider-specific part of a connection: how Azure or Google Cloud Storage reports errors. */
 export interface Dialect {
   readonly description: string;
-  /** Texts that no message may contain. */
+  /** Secrets that must be removed from error messages. */
   readonly secrets: readonly string[];
   /** Parses an error response. Returns undefined if it is not in this service's error format. */
   refusalOf(answer: HttpAnswer): ServiceRejection | undefined;
 }
 
 export interface HttpCall<Result> extends RequestOptions {
-  /** For messages: `Writing prod/t00000001/...`. */
+  /** The action to name in error messages, such as `Writing prod/t00000001/...`. */
   action: string;
   /** The statuses that `read` understands. */
   statuses: readonly number[];
@@ -61,7 +61,7 @@ export async function httpOptionsOf(spec: RemoteStoreSpec, environment: Environm
 
 /** Sends the requests of an adapter that parses the responses itself, and converts every failure to a STORE_... error. */
 export class HttpConnection {
-  /** The difference between the store's clock and ours in its last response. */
+  /** How far the store's clock was ahead of this host's clock in the most recent response. */
   clockAheadMs: number | undefined;
   readonly #http: StoreHttp;
   readonly #dialect: Dialect;

@@ -6,7 +6,7 @@ import { changedOnItsWay } from '../common/store-failures.ts';
 /** A checksum that the store keeps for an object. */
 export interface StoredChecksum {
   name: string;
-  /** In base64. */
+  /** The checksum, in base64. */
   value: string;
   /** A fresh hash of the same algorithm, which is fed the downloaded bytes. */
   running: { update(chunk: Uint8Array): unknown; digest(): Buffer };

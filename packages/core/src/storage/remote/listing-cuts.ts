@@ -1,6 +1,6 @@
 /**
- * The expected key range of one page, as a multiple of the range of the half page that is used as a sample. It is slightly below 2, because
- * one key too many would cost another request.
+ * The factor by which the key range of a sample is extended to predict the key range of one page. The sample is half a page. The factor is
+ * slightly below 2, because exceeding the page by even one key would cost another request.
  */
 const RUNS_OF_A_PAGE = 1.875;
 
@@ -36,7 +36,10 @@ export function listingCuts(
   return cuts.filter((cut) => until === undefined || cut < until);
 }
 
-/** Finds the first number in which two keys differ, if it has the same width in both and is larger in the second. */
+/**
+ * Finds the first embedded number in which two object keys differ. The number must have the same width in both keys, and be larger in the
+ * second key.
+ */
 function countingPart({ first, last }: { first: string; last: string }): { begin: number; end: number } | undefined {
   let begin = 0;
   while (begin < first.length && first[begin] === last[begin]) begin++;

@@ -103,7 +103,10 @@ function tooManyParts({ key, partBytes, bucket }: MultipartUpload): EtcdOpsError
   });
 }
 
-/** Returns the part size for an object of up to `bytesMax` bytes: whole MiB, as small as the maximum number of parts allows. */
+/**
+ * Returns the part size for an object of up to `bytesMax` bytes. It is the smallest whole number of MiB that keeps the upload within the
+ * maximum number of parts.
+ */
 export function partBytesFor(bytesMax: number, partBytesWanted: number, limits: RemoteBucket['limits']): number {
   const mebibyte = 1024 * 1024;
   const needed = Math.ceil(bytesMax / limits.partsMax / mebibyte) * mebibyte;

@@ -5,7 +5,7 @@ import type { RemoteStoreSpec } from '../common/store-spec.ts';
 import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
-/** Adds the source of the credentials to the error when the store rejects them, so that the user knows where to replace them. */
+/** When the store rejects the credentials, adds their source to the error, so that the user knows where to replace them. */
 export function namingCredentials(inner: RemoteBucket, { provider, credentials }: RemoteStoreSpec): RemoteBucket {
   const { directory, file, profile } = credentials ?? {};
   const source = directory ?? file ?? (profile === undefined ? credentialsVariable(provider) : `profile ${profile}`);

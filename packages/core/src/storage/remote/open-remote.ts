@@ -43,10 +43,15 @@ interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   clock: Clock;
 }
 
-/** Retry deadline: a command reports an unreachable store after this time; daemons retry their tasks. */
+/**
+ * How long a request is retried by default. After that, a command reports the store as unreachable, and a daemon retries the whole task.
+ */
 const RETRY_DEADLINE_MS_DEFAULT = 30_000;
 
-/** Wraps a bucket as an ObjectStore. Each request is limited and retried; it holds no slot while it waits for the next attempt. */
+/**
+ * Wraps a bucket as an ObjectStore, and adds limits and retries to its requests. A request that is waiting to be retried does not count
+ * against the concurrency limit.
+ */
 export function remoteStoreOf(
   bucket: RemoteBucket,
   spec: RemoteStoreSpec,
@@ -81,8 +86,9 @@ export function remoteStoreOf(
 }
 
 /**
- * Cancels requests when the signal is aborted. It is applied twice: below the retry layer to stop the retries, and above it so that the
- * caller need not wait for the last back-off delay. Closing the store then ends the connections.
+ * Cancels requests when the signal is aborted. This wrapper is applied on both sides of the retry layer. The inner wrapper stops the
+ * retries, and the outer wrapper returns to the caller without waiting for the current back-off delay. The connections end when the store
+ * is closed.
  */
 function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): RemoteBucket {
   if (signal === undefined) return inner;
@@ -105,7 +111,7 @@ function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBuc
   const { bytesPerSecondMax, clock } = limits;
   const bandwidth = bytesPerSecondMax === undefined ? undefined : new Bandwidth(bytesPerSecondMax, clock);
   return aroundEachRequest(inner, async ({ bytes, signal }, send) => {
-    // Wait for bandwidth first: a waiting request must not hold a slot that a small one could use.
+    // Wait for bandwidth before taking a concurrency slot. Otherwise a waiting upload would block a small request.
     await bandwidth?.take(bytes, signal);
     using _slot = await slots.take(signal);
     const onEnd = limits.onRequest?.();

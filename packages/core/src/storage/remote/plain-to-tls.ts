@@ -14,7 +14,10 @@ const HANDSHAKE_MS_MAX = 2_000;
  */
 const SYMPTOMS = ['STORE_FAILED', 'STORE_REFUSED', 'STORE_UNREACHABLE'] as const;
 
-/** Reports a clear error if an `http://` endpoint leads to a TLS server. It tries one TLS handshake after the first failed request. */
+/**
+ * Reports a clear error if an `http://` endpoint is really a TLS server. To detect that, it tries one TLS handshake after the first failed
+ * request.
+ */
 export function detectingTls(inner: RemoteBucket, endpoint: string | undefined): RemoteBucket {
   if (endpoint?.startsWith('http://') !== true || !URL.canParse(endpoint)) return inner;
   if (Object.keys(proxyEnvironment(endpoint, setVariables())).length > 0) return inner;

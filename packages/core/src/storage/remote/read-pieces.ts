@@ -6,7 +6,7 @@ import type { ReadOptions } from '../common/object-store.ts';
 
 export const PIECE_BYTES = 4 * 1024 * 1024;
 /**
- * The number of download buffers. All downloads of a process share 16 buffers, which total 64 MiB. Each download may always have two
+ * The number of download buffers. All downloads of a process share 16 buffers, which total 64 MiB. Each download is also guaranteed two
  * buffers, so that it never waits for another download.
  */
 const BUFFERS = { shared: 16, own: 2 };

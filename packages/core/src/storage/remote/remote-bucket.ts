@@ -15,7 +15,7 @@ export interface BucketLimits {
 }
 
 export interface RemoteObject extends ObjectInfo {
-  /** Changes when the object is replaced. */
+  /** The object's ETag, which changes when the object is replaced. */
   etag: string;
 }
 
@@ -28,7 +28,7 @@ export interface RemoteRead {
   object: RemoteObject;
   start: number;
   end: number;
-  /** May end early, with or without an error: the caller must count the bytes. */
+  /** The content. The stream may end early, even without an error, so the caller must count the bytes. */
   body: AsyncIterable<Uint8Array>;
   /** Closes the connection if the body is not read to its end. */
   discard(): void;
@@ -62,7 +62,10 @@ export interface UploadPiece extends Upload {
   bytes: number;
   /** The bytes to send. An iterable can be sent only once, so its request is not retried. */
   body: Uint8Array | AsyncIterable<Uint8Array>;
-  /** Set as soon as it is known, and always with the last piece, which may be empty. */
+  /**
+   * The size and checksum of the whole object. It is set as soon as they are known, and at the latest on the final piece, which may be
+   * empty.
+   */
   total: UploadTotal | undefined;
 }
 
@@ -97,7 +100,7 @@ export interface RequestOptions {
 export interface PageOptions extends RequestOptions {
   after?: string | undefined;
   next?: string | undefined;
-  /** An adapter may ignore it. */
+  /** The maximum number of keys in the page. An adapter may ignore it. */
   pageKeysMax?: number | undefined;
 }
 
@@ -124,12 +127,15 @@ export interface RemoteBucket {
   /** Description for people: `S3 backups at https://s3.example.com`. Contains no secret. */
   readonly description: string;
   readonly limits: BucketLimits;
-  /** The server is supposed to make `put` with `ifAbsent` atomic. This is tested before it is relied on. */
+  /** Whether the server is expected to make `put` with `ifAbsent` atomic. etcd-ops tests this before relying on it. */
   readonly conditionalPut: boolean;
   /** The adapter's cached credentials. The wrappers around an adapter do not have this field. */
   readonly credentials?: CachedCredentials;
 
-  /** With `ifAbsent`: `exists` when the object exists, `unsupported` when the server does not accept the condition. */
+  /**
+   * Uploads an object. With `ifAbsent`, it returns `exists` if the object already exists, and `unsupported` if the server does not accept
+   * the condition.
+   */
   put(
     key: string,
     body: Uint8Array,
@@ -146,7 +152,10 @@ export interface RemoteBucket {
    * and requests the following one.
    */
   listPage(prefix: string, options: PageOptions): Promise<ListPage>;
-  /** Present where `listPage` may not keep the byte order between folders. Lists one page of the folders directly below `prefix`, each ending in `/`. */
+  /**
+   * Lists one page of the folders directly below `prefix`, each ending in `/`. An adapter provides this method if its `listPage` may not
+   * return folders in byte order.
+   */
   listFoldersPage?(prefix: string, options: PageOptions): Promise<{ folders: string[]; next?: string | undefined }>;
   /**
    * Deletes at most `limits.deleteKeysMax` keys.
@@ -163,8 +172,8 @@ export interface RemoteBucket {
   appendUpload?(piece: UploadPiece, options: RequestOptions): Promise<number | 'complete'>;
   uploadPart?(part: UploadPart, options: RequestOptions): Promise<PartReceipt>;
   /**
-   * Takes the receipts in ascending order of their part numbers.
-   * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
+   * Completes a multipart upload. The part receipts must be in ascending order of their part numbers.
+   * @throws EtcdOpsError STORE_NOT_FOUND if the upload does not exist.
    */
   completeUpload?(upload: UploadedParts, options: RequestOptions): Promise<void>;
   /** Aborts an upload. It is not an error if the upload does not exist. */
@@ -184,7 +193,8 @@ export interface RemoteBucket {
   /** Present if the service supports object lock. */
   objectLock?(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined>;
   /**
-   * Present if the service can lock single objects. Sets the end of the lock, and never asks to override an existing one.
+   * Sets the expiry of an object's lock, without asking to override an existing lock. The method is present if the service can lock
+   * individual objects.
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
   extendLock?(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void>;
