@@ -40,7 +40,7 @@ export async function renameDurably(from: string, to: string): Promise<void> {
   if (dirname(from) !== dirname(to)) await syncDirectory(dirname(from));
 }
 
-/** Syncs a directory. A new or renamed file is durable only after that. */
+/** Syncs a directory. A new or renamed file is not durable until its directory has been synced. */
 export async function syncDirectory(path: string): Promise<void> {
   await using directory = await open(path, 'r');
   await directory.sync();

@@ -1,6 +1,6 @@
 /**
- * A reusable view of the bytes [start, end) of a buffer. The code that owns the view moves it from one row to the next, because creating a
- * view for each of a million rows would keep the garbage collector busy. The contents are valid only until the view is moved.
+ * A reusable view of the bytes [start, end) of a buffer. Its owner moves it from one database row to the next, because allocating a view
+ * for each of a million rows would slow down garbage collection. The contents are valid only until the view is moved.
  */
 export class ByteSlice {
   bytes: Buffer = Buffer.alloc(0);

@@ -28,8 +28,8 @@ export function recordKind<T>(name: string, schema: () => z.ZodType<T>): Documen
 }
 
 /**
- * Encodes a document as JSON with two spaces, a `checksum` as the last field and a final newline. The checksum is the SHA-256 (hex) of the
- * canonical JSON of all other fields: keys in ascending order, no white space. It therefore also covers fields that a reader does not know.
+ * Encodes a document as JSON, indented by two spaces and ending in a newline. The last field is `checksum`, the hex SHA-256 of all other
+ * fields as canonical JSON (sorted keys, no white space). The checksum therefore also covers fields that a reader does not know.
  */
 export function encodeDocument<T extends object>(kind: DocumentKind<T>, value: T): Buffer {
   const strict = kind.schema().parse(value, zodOptions()) as Record<string, unknown>;

@@ -4,8 +4,8 @@ import type { Environment } from './common/proxy-environment.ts';
 import type { RemoteProviderName } from './providers/providers.ts';
 
 /**
- * The store settings found in a user's environment variables and home directory (such as ~/.aws). A system service sees neither, so these
- * values have to be copied into its configuration.
+ * The store settings found in a user's environment variables and home directory (such as ~/.aws). A system service cannot read either
+ * source, so the values have to be copied into the service's configuration.
  */
 export interface StoreEnvironment {
   endpoint?: string | undefined;
@@ -96,8 +96,8 @@ export async function readStoreEnvironment(
 }
 
 /**
- * Returns the values that AWS_PROFILE selects in an S3 credentials file, or undefined if the file gives the same values without that
- * environment variable.
+ * Returns the values of the profile that AWS_PROFILE selects in an S3 credentials file. Returns undefined if AWS_PROFILE makes no
+ * difference to the result.
  * @throws EtcdOpsError STORE_CREDENTIALS
  */
 export async function readSelectedProfile(file: string, environment: Environment): Promise<object | undefined> {

@@ -43,7 +43,10 @@ const WINDOW = 32 * 1024;
  */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
-/** Indexes of WebAssembly locals. The third parameter is the CRC state in `lookUp`, and a pointer to the earlier words in `fold`. */
+/**
+ * The indexes of the local variables in the WebAssembly functions. In `lookUp`, the third parameter is the CRC state. In `fold`, it is a
+ * pointer to the earlier words.
+ */
 const STATE = 2;
 const EARLIER = 2;
 const FIRST_WORD = 3;
@@ -75,7 +78,7 @@ export class CrcKernel {
   readonly #functions: WasmInstance['functions'];
   readonly #memory: Uint8Array;
   readonly #words: Int32Array;
-  /** Distance from the first to the last word that the multiple touches. */
+  /** The distance in bytes from the first to the last word that one folding step changes. */
   readonly #spanBytes: number;
 
   constructor(polynomial: CrcPolynomial, tables = buildCrcTables(polynomial)) {
@@ -121,7 +124,7 @@ export class CrcKernel {
       foldWords(WINDOW, WINDOW + length, earlier);
       memory.copyWithin(earlier, earlier + length, WINDOW + length);
     }
-    // The last words receive what was folded into them, but are not folded themselves, so they are treated as zeros.
+    // The final words of the input accumulate the folded data, but are not folded any further. They are therefore treated as zeros here.
     const rest = WINDOW + span + step;
     memory.fill(0, WINDOW, rest);
     memory.set(bytes.subarray(folded), rest);

@@ -19,7 +19,7 @@ const PAGES_BEFORE_CUTS = 2;
 
 type Page = Awaited<ReturnType<RemoteBucket['listPage']>>;
 
-/** The server does not list in byte order, or does not begin after the key that it was given. */
+/** Thrown if the server does not list keys in byte order, or does not start the listing after the requested key. */
 export class OutOfOrder extends Error {}
 
 export interface ListKeysOptions extends Omit<ListOptions, 'after' | 'signal'> {
@@ -66,7 +66,7 @@ class Listing {
   readonly #pageKeysMax: number | undefined;
   readonly #stopped = new AbortController();
   readonly #signal: AbortSignal;
-  /** In key order; the first one is being read. */
+  /** The key ranges that are being listed, in key order. The caller is reading the first range. */
   readonly #stretches: Stretch[] = [];
   #pagesSeen = 0;
   /**
@@ -106,7 +106,7 @@ class Listing {
     this.#wake();
   }
 
-  /** Wakes the waiting stretches. */
+  /** Wakes the tasks that are waiting to continue listing their key ranges. */
   #wake(): void {
     this.#changed.resolve();
     this.#changed = Promise.withResolvers();
@@ -164,8 +164,9 @@ class Listing {
   }
 
   /**
-   * Splits the keys after a page into ranges. The rest of the page's last folder is listed with that folder as the prefix. A guessed range
-   * beyond the end of the folder then returns nothing. Without the prefix, each such range would fetch the first page of the next folder.
+   * Splits the keys that follow a page into ranges. Ranges within the page's final folder use that folder as their listing prefix. A
+   * guessed range beyond the end of the folder therefore returns nothing. Without the prefix, each such range would fetch the first page of
+   * the next folder.
    */
   #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];

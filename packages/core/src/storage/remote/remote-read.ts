@@ -16,9 +16,9 @@ const SLOW = { behindMs: 100, bytesPerMs: 200_000 };
 
 interface RangeOptions extends ReadOptions, VersionChoice {
   bytesMax?: number;
-  /** How many connections may share the rest of a large range when the first one is slow. The default is one. */
+  /** The maximum number of connections that download the rest of a large range if the initial connection is slow. The default is one. */
   connectionsMax?: number | undefined;
-  /** The version that the object must have. */
+  /** The expected ETag of the object. */
   etag?: string;
 }
 
@@ -64,7 +64,7 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
     } catch (error) {
       // Only errors of the connection arrive here; an exception in the consumer ends the generator instead.
       failure = error;
-      // If the adapter detected damage, reading on after it would not help.
+      // Do not resume the download after an error that is not retriable, such as damage that the adapter detected.
       if (isEtcdOpsError(error) && !error.retriable) throw error;
     } finally {
       read.discard();

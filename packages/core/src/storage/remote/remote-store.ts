@@ -38,13 +38,16 @@ export interface RemoteStoreOptions {
   prefix: string;
   partBytes: number;
   partsInFlightMax: number;
-  /** Limit of the connections of one download. */
+  /** The maximum number of connections for one download. */
   connectionsMax?: number;
   /** Set if the upload rate is limited. The limit applies to whole requests, so no request may be larger than a part. */
   isPaced?: boolean;
 }
 
-/** Implements ObjectStore on a remote bucket: adds key rules, ranges, parts and pages to its single requests. */
+/**
+ * Implements ObjectStore on a remote bucket, whose methods each send a single request. This class adds key validation, range reads,
+ * multipart uploads and pagination.
+ */
 export class RemoteStore implements ObjectStore {
   readonly versions: StoreVersions | undefined;
   readonly folders: ObjectStore['folders'];
@@ -180,8 +183,8 @@ export class RemoteStore implements ObjectStore {
 
   async #foldersOfKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     const names = new Set(this.#listings.trustsOrder ? await skipThroughFolders(this, prefix, options) : []);
-    // Use this result only if the server still appears to list in byte order. While skipping from folder to folder, it may have listed
-    // `prod/` before `prod-eu/`.
+    // Use this result only if the server still appears to list in byte order. A server that lists `prod/` before `prod-eu/` could have made
+    // the search skip a folder.
     if (this.#listings.trustsOrder) return [...names];
     for await (const { key } of this.list(prefix, options)) {
       const end = key.indexOf('/', prefix.length);
@@ -216,7 +219,7 @@ export class RemoteStore implements ObjectStore {
     const { partsInFlightMax, isPaced = false } = this.#options;
     const wanted = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
     const partBytes = bucket.appendUpload === undefined ? wanted : Math.ceil(wanted / MEBIBYTE) * MEBIBYTE;
-    // One byte more than expected, to detect a file that has grown.
+    // Read one byte more than expected, to detect a file that has grown.
     const body = await parts.whole(Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes)), signal);
     if (body !== undefined) {
       await bucket.put(key, body, { signal });

@@ -3,8 +3,8 @@ import type { SweepOptions } from '../common/object-store.ts';
 import type { RemoteBucket, UnfinishedUpload } from './remote-bucket.ts';
 
 /**
- * If the store does not report when an upload's parts arrived, the upload counts as abandoned once it is this many times older than
- * `olderThanMs`.
+ * The factor by which `olderThanMs` is multiplied if the store does not report when an upload's parts arrived. An upload that is older than
+ * the product is considered abandoned.
  */
 const AGES_MAX = 7;
 
@@ -38,8 +38,8 @@ export async function sweepUploads(
 }
 
 /**
- * Returns whether an upload may still be running, because one of its parts arrived after the cutoff time. It also returns true if that is
- * unknown.
+ * Returns whether an upload may still be running. That is the case if one of its parts arrived after the cutoff time, or if the arrival
+ * times are unknown.
  */
 async function mayBeActive(
   bucket: RemoteBucket,

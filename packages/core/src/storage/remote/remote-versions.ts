@@ -76,13 +76,14 @@ async function* listHistories(
   if (open !== undefined) yield oldestFirst(open);
 }
 
-/** Byte order of UTF-8, in which buckets list. */
+/** Compares keys by their UTF-8 bytes, which is the order in which buckets list them. */
 function byKey(left: Pick<RemoteVersion, 'key'>, right: Pick<RemoteVersion, 'key'>): number {
   return left.key === right.key ? 0 : Buffer.compare(Buffer.from(left.key), Buffer.from(right.key));
 }
 
 /**
- * Sorts a key's versions by time. S3 and OSS give whole seconds and list the newer version first, so ties take the reversed listing order.
+ * Sorts a key's versions, oldest first. S3 and OSS report whole seconds, so two versions can have the same time. Those services list the
+ * newer version first, so ties are broken by reversing the listing order.
  */
 function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
   const order = (left: ObjectVersion, right: ObjectVersion): number =>
@@ -92,7 +93,7 @@ function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
   return { key, versions: versions.toReversed().toSorted(order) };
 }
 
-/** Builds the error for an inconsistent listing of versions, which would otherwise give a wrong past state of the bucket. */
+/** Builds the error for an inconsistent listing of versions. Using such a listing would give a wrong view of the bucket's past state. */
 function badListingError(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,

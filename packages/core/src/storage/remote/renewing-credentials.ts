@@ -8,8 +8,8 @@ import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /**
- * The initial delay between two renewals. It doubles while the store keeps rejecting the credentials, because each renewal may call a token
- * service.
+ * The initial delay between two renewals of the credentials. A delay is needed because each renewal may call a token service. It doubles as
+ * long as the store keeps rejecting the credentials.
  */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 60_000;

@@ -10,7 +10,7 @@ import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts'
 import { readFully } from '../../file-io/read-fully.ts';
 
 const FILE_READ_BYTES = 1024 * 1024;
-/** The upload fails after this many consecutive requests from which the store has kept no bytes. */
+/** The upload fails after this many consecutive requests that make no progress. */
 const FRUITLESS_MAX = 5;
 
 export interface ResumableUpload extends WriteOptions {
@@ -18,19 +18,19 @@ export interface ResumableUpload extends WriteOptions {
   /** Complete key in the bucket. */
   key: string;
   parts: PartReader;
-  /** A multiple of 256 KiB, as Google demands of every piece but the last. */
+  /** The part size. Google requires a multiple of 256 KiB for every request except the final one. */
   partBytes: number;
-  /** Parts in one request. They are held in memory until the store has confirmed them. */
+  /** The number of parts to send in one request. They are held in memory until the store has confirmed them. */
   partsPerPiece: number;
-  /** The file behind `parts`, if it may be sent in one request. */
+  /** The file from which `parts` reads. It is set if the whole file may be sent in one request. */
   file?: { handle: FileHandle; bytes: number } | undefined;
 }
 
 /**
- * Uploads an object to a store that accepts its bytes only in order. Such requests cannot run in parallel, so a file is first sent in a
- * single request. If that request fails, or if the source is a stream, pieces are sent from memory, each with retries. The response to the
- * first piece shows how much of the failed request has arrived, and those bytes are skipped. The object becomes visible with its last byte,
- * if its checksum matches.
+ * Uploads an object to a store that accepts bytes only in order. Requests cannot run in parallel, so the function first tries to send a
+ * whole file in one request. If that fails, or if the source is a stream, it sends pieces from memory and retries each piece. The store's
+ * response to the first piece reports how many bytes it already has, and those bytes are skipped. The object becomes visible when its last
+ * byte has arrived and its checksum matches.
  */
 export async function uploadResumably(upload: ResumableUpload): Promise<void> {
   const { bucket, key, signal } = upload;
@@ -59,7 +59,10 @@ export async function uploadResumably(upload: ResumableUpload): Promise<void> {
 }
 
 class Session {
-  /** Known from the start for a file, and at its end for a stream. */
+  /**
+   * The size and checksum of the whole object. For a stream, they are known only once it has ended. For a file, they are known from the
+   * start.
+   */
   total: UploadTotal | undefined;
   readonly #upload: ResumableUpload;
   readonly #uploadId: string;

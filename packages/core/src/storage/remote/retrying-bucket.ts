@@ -16,7 +16,7 @@ import { NoCredentialsError, StoreBusyError, storeFailure, WrongAnswerError } fr
  * quickly.
  */
 const DOUBTFUL_ATTEMPTS_MAX = 3;
-/** A shorter failure is not reported as an outage. */
+/** The minimum time for which requests must fail before an outage is reported. */
 const OUTAGE_MS_MIN = 2_000;
 /**
  * The requests that keep retrying during an outage. Writes are not among them, because a restore writes only its `hold` record, and can
@@ -25,9 +25,9 @@ const OUTAGE_MS_MIN = 2_000;
 const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 
 export interface RetryPolicy {
-  /** No attempt starts later than this after the first failure. */
+  /** How long to keep retrying, counted from the first failure. */
   deadlineMs: number;
-  /** A shorter deadline for an unreachable store that has never responded, in which case a typo is more likely than an outage. */
+  /** A shorter retry deadline for a store that has never responded. A mistyped address is then more likely than an outage. */
   firstAnswerMs?: number;
   /** Whether `outlastOutages` may extend the deadline. */
   mayOutlastOutages?: boolean;
@@ -39,8 +39,8 @@ export interface RetryPolicy {
 }
 
 /**
- * Retries each request while the store's error is retriable: with growing delays and jitter, not before the time that the store requested,
- * until the deadline. Requests are retried only here; the SDK's own retries are off.
+ * Retries each request until the deadline, as long as the store's error is retriable. The delays grow, include jitter, and respect any
+ * delay that the store requests. This is the only layer that retries; the SDKs' own retries are disabled.
  */
 export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): RemoteBucket {
   const { clock, firstAnswerMs = Infinity } = policy;
@@ -91,7 +91,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   bucket.put = async (key, body, options) =>
     await withRetries({ name: 'put', signal: options.signal }, async (attemptNumber) => {
       const outcome = await inner.put(key, body, options);
-      // An earlier attempt may have succeeded although its response was lost. The existing object is then our own.
+      // An earlier attempt may have succeeded although its response was lost. In that case, this call itself created the existing object.
       if (outcome !== 'exists' || attemptNumber === 1) return outcome;
       return (await hasContent(inner, key, { body, signal: options.signal })) ? 'created' : 'exists';
     });

@@ -13,7 +13,9 @@ import { readS3Failure } from './s3-errors.ts';
 type Work<Result> = (client: S3Client, bucket: string, options: { abortSignal?: AbortSignal }) => Promise<Result>;
 type Ask = <Result>(what: string, work: Work<Result>) => Promise<Result>;
 
-/** The error codes that mean that a setting is absent. A server that does not support the request does not have the setting either. */
+/**
+ * The error codes that mean that a bucket setting is absent. A server that does not support the request is assumed not to have the setting.
+ */
 const NOT_SET = [
   'NoSuchLifecycleConfiguration',
   'ObjectLockConfigurationNotFoundError',
@@ -22,8 +24,8 @@ const NOT_SET = [
 ];
 
 /**
- * Reads a bucket's versioning, object lock and lifecycle rules. Each may fail separately, because permission to read all of them is rarely
- * granted.
+ * Reads a bucket's versioning, object lock and lifecycle rules. Each read may fail without affecting the others, because credentials rarely
+ * permit all three.
  */
 export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
   const unreadable: string[] = [];

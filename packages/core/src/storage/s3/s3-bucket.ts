@@ -50,7 +50,7 @@ const MEBIBYTE = 1024 ** 2;
 /** The error codes of servers that do not support conditional puts at all. */
 const UNKNOWN_CONDITION = ['NotImplemented', 'UnsupportedOperation'];
 
-/** MinIO lists unfinished uploads for a whole key only (ListMultipartUploads in cmd/erasure-multipart.go). */
+/** MinIO lists unfinished uploads only for an exact object key, not for a prefix (ListMultipartUploads in cmd/erasure-multipart.go). */
 const UPLOADS_OF_MINIO =
   'unfinished uploads: MinIO does not list them by folder, so etcd-ops cannot remove them; MinIO itself removes them after a day (see its setting api stale_uploads_expiry)';
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
 
 /**
- * Checksum sent with uploads and deletions in addition to the signature. `md5` sends Content-MD5 with all of them. `md5-of-small` omits it
- * for the parts of multipart uploads.
+ * The checksum to send with uploads and deletions, in addition to the signature. `md5` sends Content-MD5 with every such request.
+ * `md5-of-small` does the same, except for the parts of multipart uploads.
  */
 export type UploadChecksums = 'crc32' | 'md5' | 'md5-of-small' | 'none';
 

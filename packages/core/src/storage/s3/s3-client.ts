@@ -11,8 +11,8 @@ import type { S3StoreSpec } from '../common/store-spec.ts';
 import { TrustingAgent } from '../common/trusting-agent.ts';
 
 /**
- * The commands that S3 rejects without the object's SSE-C key. The last two need the key only for an upload with checksums (S3 API
- * reference, CompleteMultipartUpload and ListParts).
+ * The commands that S3 rejects without the object's SSE-C key. CompleteMultipartUpload and ListParts need the key only for an upload with
+ * checksums (see their pages in the S3 API reference).
  */
 const COMMANDS = [
   'PutObjectCommand',
@@ -32,7 +32,7 @@ function encryptWith(client: S3Client, { algorithm, key }: S3CustomerKey): void 
       const input = { ...args.input, SSECustomerAlgorithm: algorithm, SSECustomerKey: key };
       return await next({ ...args, input });
     },
-    // Runs before the SDK's own step for such keys.
+    // This must run before the SDK's own middleware for SSE-C keys.
     { step: 'initialize', name: 'encryptWith', priority: 'high' },
   );
 }
@@ -49,9 +49,9 @@ export interface S3ClientOptions {
   settings: S3Settings;
   place: S3Place;
   environment: Environment;
-  /** Called before requests, so that changed files take effect at once. */
+  /** Returns the current credentials. It is called before requests, so that changes to credential files take effect at once. */
   identity: () => Promise<S3Identity>;
-  /** The credentials of an earlier client with the same settings, which need not be resolved again. */
+  /** Credentials that a previous client with the same settings has resolved. They are reused instead of being resolved again. */
   resolved?: S3Client['config']['credentials'] | undefined;
   /** Called with the `Date` and `Server` headers of each response. */
   onServer: (facts: { timeMs: number | undefined; product: string | undefined }) => void;
@@ -117,8 +117,8 @@ function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecks
 }
 
 /**
- * Returns the proxy settings for requests to STS, the AWS token service. The bucket's settings cannot simply be reused, as the SDK would
- * do, because NO_PROXY often lists only a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
+ * Returns the proxy settings for requests to STS, the AWS token service. The SDK would reuse the bucket's proxy settings, but NO_PROXY
+ * often lists only a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
  */
 function tokenProxyOf({ region = 'us-east-1' }: S3Settings, place: S3Place, env: Environment): S3Place['proxyEnv'] {
   const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;
@@ -134,8 +134,8 @@ function credentialsOf(
   clientConfig: Pick<S3ClientConfig, 'requestHandler'>,
 ): S3ClientConfig & { clientConfig?: object; ignoreCache?: boolean } {
   const { identity: first } = settings;
-  // The SDK passes its whole configuration to its chain of credentials, which reads `clientConfig`. Without `ignoreCache`, it reads the
-  // files of ~/.aws once in the life of the process (shared-ini-file-loader/readFile of @smithy/core).
+  // The SDK passes its whole configuration to its credential chain, which reads `clientConfig`. Without `ignoreCache`, the SDK would read
+  // the files in ~/.aws only once per process (shared-ini-file-loader/readFile of @smithy/core).
   if (first.kind === 'sdk') {
     return { clientConfig, ignoreCache: true, ...(first.profile === undefined ? {} : { profile: first.profile }) };
   }
@@ -174,7 +174,7 @@ function observeServer(client: S3Client, onServer: S3ClientOptions['onServer']):
       onServer({ timeMs: Number.isFinite(timeMs) ? timeMs : undefined, product: headers?.['server'] });
       return result;
     },
-    // This step is closest to the network, so that error responses also provide the server's time.
+    // Use the middleware step closest to the network, so that the server's time is also read from error responses.
     { step: 'deserialize', name: 'observeServer', priority: 'low' },
   );
 }

@@ -9,10 +9,12 @@ export interface ConfiguredPlace {
 }
 
 /**
- * Reads endpoint and region for a profile in the order documented in the SDKs' reference ("Service-specific endpoints"):
- * AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, the services section of the profile, its `endpoint_url`; none with
- * `ignore_configured_endpoint_urls`. The SDK itself would always read the default profile, whichever one is named (getEndpointFromConfig of
- * @smithy/core).
+ * Reads the endpoint and region for a profile. The SDK cannot be used, because it always reads the default profile, even if another is
+ * named (getEndpointFromConfig of @smithy/core).
+ *
+ * The endpoint is looked up in the order that the SDKs' reference documents ("Service-specific endpoints"): AWS_ENDPOINT_URL_S3,
+ * AWS_ENDPOINT_URL, the profile's services section, and the profile's `endpoint_url`. `ignore_configured_endpoint_urls` disables all of
+ * these.
  */
 export async function configuredPlace(
   environment: Environment,

@@ -26,8 +26,8 @@ export type S3Send = <Result>(request: S3Request<Result>) => Promise<Result>;
 /** Provides a client for the current credentials and settings, and converts its errors. */
 export class S3Connection {
   /**
-   * Allows the cached credentials to be reloaded. A denied request triggers a reload too, because an error response to HEAD has no body, so
-   * an unknown access key looks like a missing permission.
+   * Allows the cached credentials to be reloaded. A permission error also triggers a reload. An error response to HEAD has no body, so an
+   * unknown access key cannot be distinguished from a missing permission.
    */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS', 'STORE_DENIED'],
@@ -45,9 +45,9 @@ export class S3Connection {
   #resolved: { key: string; provider: S3ClientResolvedConfig['credentials'] } | undefined;
   /** The region that the store has reported, which overrides the region in the settings. */
   #region: string | undefined;
-  /** Secrets of the last identity used, to be removed from messages. */
+  /** The secrets of the most recently used credentials. They are removed from error messages. */
   #secrets: string[] = [];
-  /** The difference between the store's clock and ours in its last response. */
+  /** How far the store's clock was ahead of this host's clock in the most recent response. */
   clockAheadMs: number | undefined;
   /** The product name in the server's last response. */
   product: string | undefined;
@@ -112,8 +112,8 @@ export class S3Connection {
   }
 
   /**
-   * Makes the SDK reload its credentials, because it caches keys without an expiry date forever. If their source fails, the old keys are
-   * kept.
+   * Makes the SDK reload its credentials. The SDK would otherwise cache credentials forever if they have no expiry date. If the reload
+   * fails, the old credentials are kept.
    */
   async #renewCredentials(): Promise<boolean> {
     const provider = this.#resolved?.provider;
@@ -166,8 +166,8 @@ export class S3Connection {
   }
 
   /**
-   * Returns a client for the current contents of the credential files. The client is replaced only if something other than the keys has
-   * changed.
+   * Returns a client for the current contents of the credential files. The existing client is reused if nothing has changed, or if only the
+   * access keys have.
    */
   async #connect(action: string, signal: AbortSignal | undefined, mayFollow = true): Promise<Opened> {
     const settings = inRegion(await this.#source.read(), this.#region);
@@ -216,7 +216,7 @@ export class S3Connection {
           this.product = product;
         },
       });
-      // Keys from our own files are read for each request.
+      // Access keys from etcd-ops' own credential files are read again for each request, so they are not cached here.
       this.#resolved =
         settings.identity.kind === 'keys' ? undefined : { key, provider: resolved ?? created.config.credentials };
       return created;
@@ -233,7 +233,7 @@ export class S3Connection {
         await list();
       });
     }).catch((error: unknown) => {
-      // The failed client is destroyed, because a daemon retries at each poll and would otherwise leak a connection each time.
+      // Destroy the failed client. A daemon retries at each poll, and would otherwise leak a connection each time.
       client?.destroy();
       throw error;
     });

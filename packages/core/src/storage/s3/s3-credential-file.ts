@@ -6,8 +6,8 @@ import type { Environment } from '../common/proxy-environment.ts';
 import { parseKeyRecords, type KeyRecord } from './s3-key-records.ts';
 
 /**
- * Maps each of our credential fields to the names that other tools use for it, normalised by `normalName`. MinIO's `url` is no alias of
- * `endpoint`, because in its downloaded key file it is the address of the web console.
+ * Maps each of our credential fields to the names that other tools use for it, normalised by `normalName`. `url` is deliberately not an
+ * alias of `endpoint`, because in a key file downloaded from MinIO it is the address of the web console.
  */
 const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   accessKeyID: ['accesskey', 'rootuser'],
@@ -66,7 +66,10 @@ async function parseFile(path: string, content: string, profile: string): Promis
   return values;
 }
 
-/** Picks one access key from a file's records (profiles, CSV rows or JSON objects): the one named `profile`, or else the only one. */
+/**
+ * Picks one access key from a file's records, which are profiles, CSV rows or JSON objects. It picks the record that `profile` names.
+ * If no record has that name, a file with several different access keys is rejected.
+ */
 function chooseRecord(path: string, records: readonly KeyRecord[], profile: string): CredentialValues {
   const candidates = records
     .map((record) => ({ label: record.label, values: valuesOf(path, record) }))

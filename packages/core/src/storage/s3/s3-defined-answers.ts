@@ -8,7 +8,7 @@ import {
   type DefinedAnswer,
 } from '../common/wrong-answer.ts';
 
-/** The maximum size of a response, which is far above a page of a thousand names of maximum length. */
+/** The maximum size of a response. It is far larger than a listing of a thousand names of maximum length. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
 
 const EMPTY = new Uint8Array(0);

@@ -12,7 +12,7 @@ export async function deleteMany(
 ): Promise<DeleteFailure[]> {
   const command = new DeleteObjectsCommand({
     Bucket,
-    // Quiet mode is off, because it allows an empty response, which could not be distinguished from the response of some other server.
+    // Do not use quiet mode. It allows an empty response, which could also have come from a server that is not S3.
     Delete: { Objects: keys.map((Key) => ({ Key })), Quiet: false },
   });
   const answer = await connection.request(

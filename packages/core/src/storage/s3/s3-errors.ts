@@ -7,11 +7,11 @@ export interface S3Failure {
   status: number | undefined;
   requestId: string | undefined;
   retryAfterMs: number | undefined;
-  /** The SDK has learned the difference between the clocks: a repeated request would be signed with the server's time. */
+  /** Set if the SDK has detected clock skew. It will then sign a retry with the server's time. */
   clockCorrected: boolean;
 }
 
-/** Error names that say no more than the status, which the SDK uses for responses without a body. */
+/** The error names that the SDK uses for responses without a body. They add no information to the HTTP status. */
 const EMPTY_REASONS = ['Unknown', 'UnknownError', 'Error', 'S3ServiceException', 'BadRequest', ''];
 
 export function readS3Failure(error: unknown): S3Failure {

@@ -19,15 +19,17 @@ const OTHER_STYLE = [...STYLE_REFUSED, ...NO_SUCH_HOST];
 type Verdict = 'here' | 'another style' | 'another way' | 'unknown';
 
 /**
- * Finds out how to reach a bucket. Each candidate (place) combines an endpoint, an addressing style and a proxy setting, and is probed with
- * one read. The first that reaches the bucket is returned. Denied access or a timeout never leads to another addressing style.
+ * Finds out how to reach a bucket. Each candidate (`S3Place`) combines an endpoint, an addressing style and a proxy setting. The candidates
+ * are tried in order with one read each, until one reaches the bucket. After a denied request or a timeout, no other addressing style is
+ * tried.
  * @throws the S3 error that names the bucket's region; WrongAnswer when no response comes from S3; otherwise the first error. An error
  * never means "no backups".
  */
 export async function findPlace(places: readonly S3Place[], read: (place: S3Place) => Promise<void>): Promise<S3Place> {
   const failures: { place: S3Place; error: unknown }[] = [];
   let skipped: S3Place['proxyEnv'] | undefined;
-  // If the endpoint already contains the bucket's name, "no such bucket" may refer to a different name.
+  // If the endpoint already contains the bucket's name, the server may read the bucket name from another part of the URL. "No such bucket"
+  // then does not prove that our bucket is missing.
   const isNameInHost = new Set(places.map(({ endpoint }) => endpoint)).size > 1;
   for (const [index, place] of places.entries()) {
     if (place.proxyEnv === skipped) continue;

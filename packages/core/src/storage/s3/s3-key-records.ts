@@ -44,8 +44,8 @@ function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
 }
 
 /**
- * Parses INI profiles with the SDK's reader. That reader accepts only paths and assumes UTF-8, so the decoded text is passed to it under a
- * path that does not exist.
+ * Parses INI profiles with the SDK's reader. That reader accepts only file paths, and assumes UTF-8. So the already decoded text is
+ * supplied as the content of a fake path.
  */
 async function profileRecords(text: string): Promise<KeyRecord[]> {
   const path = randomUUID();

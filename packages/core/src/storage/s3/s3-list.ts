@@ -3,7 +3,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { parseListPage, wholeSeconds, type ListPage } from '../common/list-page.ts';
 import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 
-/** An empty listing. It is given to the SDK in place of the real response, which our faster parser has already read. */
+/** An empty listing. etcd-ops parses the real response with its own faster parser, and gives this placeholder to the SDK. */
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListBucketResult></ListBucketResult>');
 
 /**
@@ -22,7 +22,7 @@ export function readListHere(command: ListObjectsV2Command): { page?: ListPage |
       if (read.page !== undefined) response.body = EMPTY;
       return result;
     },
-    // Placed closest to the network, before the SDK's own parser.
+    // Run closest to the network, so that the response is seen here before the SDK parses it.
     { step: 'deserialize', name: 'readListHere', priority: 'low' },
   );
   return read;

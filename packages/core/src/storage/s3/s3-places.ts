@@ -3,7 +3,7 @@ import { proxyEnvironment, type Environment } from '../common/proxy-environment.
 
 /** One candidate for connecting to a bucket: an endpoint, an addressing style and proxy settings. */
 export interface S3Place {
-  /** Undefined: Amazon's own endpoint for the region. */
+  /** The endpoint. If it is undefined, Amazon's endpoint for the region is used. */
   endpoint: string | undefined;
   /** Uses `host/bucket/key` instead of `bucket.host/key`. */
   pathStyle: boolean;
@@ -11,19 +11,19 @@ export interface S3Place {
   proxyEnv: Readonly<Record<string, string>>;
 }
 
-/** The bucket's location in the settings. */
+/** The bucket's location, as the settings specify it. */
 export interface S3Endpoint {
   endpoint: string | undefined;
   region: string | undefined;
-  /** Undefined: derived from the endpoint. */
+  /** Whether the bucket's name goes into the URL path. If it is undefined, the choice is derived from the endpoint. */
   forcePathStyle: boolean | undefined;
 }
 
 type Style = Pick<S3Place, 'endpoint' | 'pathStyle'>;
 
 /**
- * Clouds that expect the bucket's name before the host. Several refuse it in the path with status 403: OSS (SecondLevelDomainForbidden),
- * COS (PathStyleDomainForbidden), OBS (VirtualHostDomainRequired); the others accept both.
+ * Clouds that expect the bucket's name before the host. Three of them reject a bucket name in the path with status 403: OSS
+ * (SecondLevelDomainForbidden), COS (PathStyleDomainForbidden) and OBS (VirtualHostDomainRequired). The others accept both styles.
  */
 const CLOUDS = [
   'amazonaws.com',
@@ -41,7 +41,10 @@ const CLOUDS = [
   'r2.cloudflarestorage.com',
   'storage.googleapis.com',
 ];
-/** Matches the start of the endpoint host names of those clouds. A bucket name in front of such a host name is not part of the endpoint. */
+/**
+ * Matches the start of a cloud's endpoint host name, such as `s3.` or `oss-`. It is used to separate the endpoint from a bucket name in
+ * front of it.
+ */
 const SERVICE = /^(?:s3|oss|cos|obs|tos)[.-]/;
 
 export function isAmazon(endpoint: string | undefined): boolean {
@@ -84,7 +87,10 @@ function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Sty
   return [...asTyped, inPath, inHost];
 }
 
-/** Returns the endpoint in `https://bucket.s3.example.com`; undefined when the host does not begin with the bucket. */
+/**
+ * Removes the bucket name from an endpoint such as `https://bucket.s3.example.com`. Returns undefined if the host does not begin with the
+ * bucket name.
+ */
 function withoutBucket(endpoint: string, bucket: string): string | undefined {
   const url = new URL(endpoint);
   if (!url.hostname.startsWith(`${bucket}.`)) return undefined;

@@ -9,8 +9,9 @@ const PUBLIC_ENDPOINT =
   /^(https?:\/\/s3)(\.dualstack)?(?:[.-][a-z]{2}(?:-[a-z]+)+-\d)?(?=\.amazonaws\.com(?:\.cn)?\/?$)/;
 
 /**
- * Returns the region in which a rejected request should be repeated. Amazon reports it in a header, which the SDK's
- * regionRedirectMiddleware reads too. Other servers report it in the error. If they do not, the environment variables are tried.
+ * Returns the region in which to retry a rejected request. Amazon reports the correct region in a header, which the SDK's
+ * regionRedirectMiddleware reads too. Other servers report it in the error. If the response names no region, the region from the
+ * environment variables is tried.
  */
 export function regionToFollow(error: unknown, environment: Environment): string | undefined {
   const { status = 0, reason, detail } = readS3Failure(error);

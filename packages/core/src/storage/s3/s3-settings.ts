@@ -6,10 +6,10 @@ import { configuredCaFile, configuredPlace, type ConfiguredPlace } from './s3-co
 import { s3CredentialFiles } from './s3-credential-file.ts';
 import { isAmazon, regionOfEndpoint, type S3Endpoint } from './s3-places.ts';
 
-/** Settings for reaching a bucket: the spec, completed by values stored with the credentials. */
+/** The settings for reaching a bucket. They combine the store's configuration with values that are stored alongside the credentials. */
 export interface S3Settings extends S3Endpoint {
   insecureSkipVerify: boolean;
-  /** PEM */
+  /** CA certificates to trust, as PEM. */
   ca: string | undefined;
   /** Encrypts objects with a key that the store does not keep (SSE-C). */
   customerKey?: S3CustomerKey;
@@ -29,7 +29,7 @@ export type S3Identity =
   /** The SDK's own chain: environment, shared configuration, web identity, metadata service. */
   | { kind: 'sdk'; profile?: string };
 
-/** Reads the settings. The source of the credentials is chosen once; its contents are read at every call. */
+/** Reads the S3 settings. The source of the credentials is chosen once, and is read again on every call. */
 export class S3SettingsSource {
   readonly #spec: S3StoreSpec;
   readonly #files: CredentialFiles | undefined;
@@ -58,8 +58,8 @@ export class S3SettingsSource {
   }
 
   /**
-   * Determines the endpoint and region. The SDK's configuration applies unless the spec names a non-Amazon server, which may reject the
-   * region in that configuration.
+   * Determines the endpoint and region. The AWS SDK's configuration is ignored if the store is on a non-Amazon server, because that server
+   * may reject an AWS region.
    */
   async #placeOf(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
@@ -74,8 +74,8 @@ export class S3SettingsSource {
   }
 
   /**
-   * Reads the customer key, stored with the credentials as in Gardener's etcd-backup-restore.
-   * @throws EtcdOpsError when only one of its two values is present.
+   * Reads the SSE-C encryption key. It is stored with the credentials, as in Gardener's etcd-backup-restore.
+   * @throws EtcdOpsError if only one of the key and its algorithm is present.
    */
   #customerKeyOf(values: CredentialValues): Pick<S3Settings, 'customerKey'> {
     const { sseCustomerKey: key = '', sseCustomerAlgorithm: algorithm = '' } = values;

@@ -4,10 +4,10 @@ import { readS3Failure } from './s3-errors.ts';
 
 /** The smallest body that is sent unsigned. For a smaller body, the SHA-256 for the signature costs less than the rest of the request. */
 const UNSIGNED_BYTES_MIN = 1024 * 1024;
-/** Statuses with which a server refuses this form of request: an unknown header, or a policy that requires signed payloads. */
+/** The statuses with which a server rejects an unsigned payload, because of an unknown header or a policy that requires signed payloads. */
 const FORM_REFUSED = [400, 403, 501];
 
-/** The fields of inputs and outputs used here. */
+/** The fields of the SDK's command inputs and outputs that this file uses. */
 interface Fields {
   Body?: unknown;
   ChecksumCRC32?: string;
@@ -51,7 +51,7 @@ export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { anno
  */
 class ProvenUploads {
   readonly #announced: boolean;
-  /** Whether the server returns the CRC-32 of an upload; undefined until the first one has shown it. */
+  /** Whether the server returns the CRC-32 of an upload. It is undefined until the first large upload has finished. */
   #proven: boolean | undefined;
   /** Multipart uploads that announced CRC-32 at their start: each of their parts must carry one. */
   readonly #withCrc32 = new Set<string>();
@@ -100,7 +100,7 @@ class ProvenUploads {
       }
     }
     const result = await send({ ...input, ChecksumCRC32 });
-    // Parts are uploaded in parallel, so a result that another part has recorded in the meantime is kept.
+    // Parts are uploaded in parallel, so another part may have recorded a result in the meantime. Do not overwrite that result.
     if (isTrusted) this.#proven = false;
     else this.#proven ??= isSame(result);
     return result;

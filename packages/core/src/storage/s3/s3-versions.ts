@@ -5,7 +5,7 @@ import type { RequestOptions } from '../remote/remote-bucket.ts';
 import type { S3Connection } from './s3-connection.ts';
 import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 
-/** An empty listing. It is given to the SDK in place of the real response, which our own parser reads. */
+/** An empty listing. etcd-ops parses the real response itself, and gives this placeholder to the SDK. */
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult></ListVersionsResult>');
 
 /** Lists one page of object versions. Needs the permission s3:ListBucketVersions. Directory buckets have no versions. */
@@ -27,7 +27,7 @@ export async function listS3Versions(
       if (body.includes('<ListVersionsResult')) response.body = EMPTY;
       return result;
     },
-    // Placed closest to the network, before the SDK's own parser.
+    // Run closest to the network, so that the response is seen here before the SDK parses it.
     { step: 'deserialize', name: 'keepVersionList', priority: 'low' },
   );
   return await connection.run(`Listing the versions below ${prefix}`, options, async (send) => {
