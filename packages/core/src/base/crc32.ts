@@ -1,12 +1,18 @@
 import { crc32 as crc32OfZlib } from 'node:zlib';
 import { CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 
-/** The polynomial of zlib's CRC-32. `multiple` lists the exponents of a sparse multiple of it, which the WebAssembly kernel uses. */
+/**
+ * The polynomial of zlib's CRC-32. `multiple` lists the exponents of a multiple of the polynomial that has few terms. The WebAssembly
+ * implementation uses that multiple.
+ */
 export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 155, 117, 89, 0] };
 
 /** The input size from which the WebAssembly implementation is used. zlib is faster for smaller inputs. */
 const LONG_BYTES = 32 * 1024;
-/** The WebAssembly kernel is compiled only after this many bytes of long inputs, when the cost is likely to pay off. */
+/**
+ * The WebAssembly implementation is compiled only after the process has checksummed this many bytes in long inputs. Compiling it earlier
+ * would be unlikely to pay off.
+ */
 const KERNEL_BYTES_MIN = 4 * 1024 * 1024;
 /** The WebAssembly implementation beats zlib only on x64. On ARM, zlib uses the processor's CRC instructions. */
 const IS_KERNEL_FASTER = process.arch === 'x64';
@@ -14,7 +20,7 @@ const IS_KERNEL_FASTER = process.arch === 'x64';
 let kernel: CrcKernel | undefined;
 let bytesBefore = 0;
 
-/** Returns what `zlib.crc32` returns, and takes less than half of its time for long input. */
+/** Calculates the same checksum as `zlib.crc32`, in less than half the time for long inputs. */
 export function crc32(bytes: Uint8Array, previous = 0): number {
   if (bytes.length < LONG_BYTES || !IS_KERNEL_FASTER) return crc32OfZlib(bytes, previous);
   if (kernel === undefined && (bytesBefore += bytes.length) >= KERNEL_BYTES_MIN) kernel = new CrcKernel(ISO_3309);

@@ -1,6 +1,9 @@
 import { buildCrcTables, CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 
-/** `multiple` lists the exponents of a sparse multiple of the polynomial, which the WebAssembly kernel uses. */
+/**
+ * The polynomial of CRC-32C. `multiple` lists the exponents of a multiple of the polynomial that has few terms. The WebAssembly
+ * implementation uses that multiple.
+ */
 export const CASTAGNOLI: CrcPolynomial = { reflected: 0x82f63b78, multiple: [209, 144, 54, 39, 14, 0] };
 
 /** Inputs below this size are checksummed in JavaScript, because copying them into WebAssembly would cost more than it saves. */

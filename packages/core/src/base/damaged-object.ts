@@ -3,8 +3,8 @@ import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type Sp
 import type { Remedy, Surface } from './remedy/remedy.ts';
 
 /**
- * The error for a backup object that is damaged or missing. A restore can then make a new plan without the object. `rule` says which check
- * failed.
+ * The error for a backup object that is damaged or missing. After this error, a restore can try again with other objects. `rule` says which
+ * check failed.
  */
 export class DamagedObjectError extends EtcdOpsError {
   readonly objectKey: string;
@@ -44,9 +44,9 @@ export class DamagedObjectError extends EtcdOpsError {
 }
 
 /**
- * Runs `work` in layered mode, in which a local full snapshot is read in place instead of being copied. That mode detects damage only when
- * it reads the damaged page. If that happens, `work` runs again on a restored copy. A restore checks the snapshot first, and can fall back
- * to other backups.
+ * Runs `work` in layered mode, in which a local full snapshot is read in place instead of being copied. In that mode, damage is detected
+ * only when the damaged page is read. If that happens, `work` is run again on a restored copy. A restore is more robust, because it checks
+ * the snapshot first and can fall back to other backups.
  */
 export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
   try {
@@ -79,9 +79,9 @@ export async function blaming<Result>(objectKey: string, work: () => Promise<Res
 }
 
 /**
- * Converts the error for a local object that could not be opened. A missing object counts as damaged, so that the next restore plan avoids
- * it. Any other failure, such as a missing permission, does not count as damage. The object is then probably intact, and a plan without it
- * would restore less than the repository contains.
+ * Converts the error for a local object that could not be opened. A missing object counts as damaged, so that the restore is retried
+ * without it. Other failures, such as a missing permission, do not count as damage. The object is then probably intact, and skipping it
+ * would restore less data than the repository contains.
  */
 export function asUnopened(objectKey: string, cause: unknown): EtcdOpsError {
   if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') {

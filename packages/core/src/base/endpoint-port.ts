@@ -1,4 +1,4 @@
-/** Returns whether an address, with or without a scheme, has no port or one from 1 to 65535. */
+/** Returns whether the port of an address is absent or between 1 and 65535. The address may have a scheme. */
 export function hasPossiblePort(address: string): boolean {
   const host = address.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '');
   // In an IPv6 address without brackets, a port cannot be recognised.

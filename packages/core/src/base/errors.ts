@@ -16,14 +16,11 @@ export interface ErrorDetails {
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
-  /** Whether the same call would fail again, even though errors with this code can usually be retried. */
+  /** Set if a retry would fail again, even though errors with this code can usually be retried. */
   isFinal?: boolean;
 }
 
-/**
- * The error codes for user mistakes. Each of these codes covers hundreds of different mistakes, so it has no general sentence that says
- * what is wrong.
- */
+/** The error codes for user mistakes. Each code covers hundreds of different mistakes, so it cannot have one general message. */
 type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 
 /** The error codes whose Chinese message is built from the error's `facts` (its named parameters). */
@@ -63,8 +60,9 @@ export class EtcdOpsError extends Error {
   readonly #isFinal: boolean;
 
   /**
-   * An error for a user's mistake must be given its message in English and Chinese. For other codes, the Chinese message is built from
-   * `facts`. A remedy must be given in both languages, unless the Chinese remedy is also built from `facts`.
+   * An error for a user's mistake must be given its message in English and Chinese. For other error codes, the Chinese message is built
+   * from the error's named parameters (`facts`). A remedy must be given in both languages, unless the Chinese remedy is also built from
+   * `facts`.
    */
   constructor(code: ErrorCode, details: TranslatedDetails);
   constructor(code: SpecificCode, details: ErrorDetails);
@@ -97,7 +95,7 @@ export class EtcdOpsError extends Error {
     return new EtcdOpsError(code as FactualRemedyCode, details);
   }
 
-  /** The message in both languages, for quoting a user's mistake in another message. */
+  /** The message in both languages. It is used to quote this error inside another message. */
   get localizedMessage(): LocalizedText {
     return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }

@@ -11,7 +11,10 @@
 const CLEAN_UPS_MAX = 3;
 const cleanUps = new WeakMap<Error, readonly unknown[]>();
 
-/** Returns the error of the work, and remembers the errors of its cleanup. Any other value is returned unchanged. */
+/**
+ * Given a `SuppressedError`, returns the original error, and remembers the cleanup errors that followed it. Any other value is returned
+ * unchanged.
+ */
 export function firstFailure(thrown: unknown): unknown {
   // Check the name instead of the class, because the console loads this file in browsers that do not have `SuppressedError`.
   if (!(thrown instanceof Error) || thrown.name !== 'SuppressedError') return thrown;
@@ -30,11 +33,11 @@ export function cleanUpFailures(thrown: unknown): unknown[] {
     chain.add(one);
   }
   const all = new Set([...chain].flatMap((one) => cleanUps.get(one) ?? []));
-  // Skip duplicates, because a cleanup that awaits the work throws the same error again.
+  // Skip duplicates. A cleanup step that awaits the failed work rethrows the original error.
   return [...all].filter((one) => !chain.has(one as Error));
 }
 
-/** Attaches cleanup errors to an error. Use it for a new error that replaces another error without keeping that error as its `cause`. */
+/** Attaches cleanup errors to an error. Use it when a new error replaces the original error and does not keep it as `cause`. */
 export function noteCleanUps(error: unknown, failures: readonly unknown[]): unknown {
   if (error instanceof Error) {
     cleanUps.set(error, [...new Set([...(cleanUps.get(error) ?? []), ...failures])].slice(-CLEAN_UPS_MAX));

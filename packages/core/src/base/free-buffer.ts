@@ -3,8 +3,8 @@ const FREED_BYTES_MIN = 64 * 1024;
 
 /**
  * Returns the memory of a large, unpooled buffer to the system immediately. The garbage collector would free it late, because it sees only
- * a small object and not the memory behind it. The buffer and all its views are empty afterwards. The caller MUST hold the only reference,
- * and no read or write may be using the buffer.
+ * the small Buffer object and not the memory behind it. Afterwards, the buffer and all its views are empty. The caller MUST hold the only
+ * reference, and no read or write may be using the buffer.
  */
 export function freeBuffer({ buffer, length }: Buffer): void {
   if (length < FREED_BYTES_MIN || length !== buffer.byteLength || !(buffer instanceof ArrayBuffer)) return;

@@ -16,7 +16,7 @@ function isPlain(bytes: Uint8Array): boolean {
   return true;
 }
 
-/** Returns one character for each byte, so that bytes can be the key of a map. */
+/** Converts bytes to a string with one character per byte, so that they can be used as the key of a Map. */
 export function latin1(bytes: Uint8Array): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return buffer.toString('latin1');

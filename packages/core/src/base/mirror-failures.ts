@@ -1,4 +1,4 @@
-/** Kinds of failure of `etcd-ops mirror` that have no separate error code. An error carries its kind in `facts.ofMirror`. */
+/** The failures of `etcd-ops mirror` that have no error code of their own. An error identifies such a failure in `facts.ofMirror`. */
 export type MirrorFailure =
   | 'unknown'
   | 'paused'

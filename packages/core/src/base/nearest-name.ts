@@ -1,7 +1,7 @@
 /** Returns the known name closest to a misspelt one; undefined when none is close. */
 export function nearestName(name: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
-  // With more than a third of the letters wrong, it is a different word, not a typing error.
+  // If more than a third of the letters differ, treat the name as a different word and not as a typo.
   let bestDistance = Math.floor(name.length / 3) + 1;
   for (const candidate of known) {
     const distance = editDistance(name, candidate, bestDistance);

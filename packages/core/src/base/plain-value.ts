@@ -13,8 +13,8 @@ const AROUND = new RegExp(`^${EDGE}+|(?<!${EDGE})${EDGE}+$`, 'gu');
 const QUOTED = /^(?:"(.*)"|'(.*)'|`(.*)`|[“”„‟＂](.*)[“”„‟＂]|[‘’‚‛＇](.*)[‘’‚‛＇]|「(.*)」|«(.*)»)$/su;
 
 /**
- * Removes surrounding blanks, line ends and quotes from a value that was typed, pasted or read from an environment file. Shells remove
- * quotes; `docker --env-file`, secret files and spreadsheets keep them.
+ * Removes surrounding white space and quotes from a value that was typed, pasted or read from an environment file. A shell would remove the
+ * quotes, but `docker --env-file`, secret files and spreadsheets keep them.
  */
 export function plainValue(text: string): string {
   let value = text.replaceAll(AROUND, '');
@@ -29,8 +29,8 @@ export function plainValue(text: string): string {
 }
 
 /**
- * Converts full-width letters, digits and signs to their ordinary width, and special dashes and blanks to plain ones. Chinese and Japanese
- * keyboards write `１０：３０`.
+ * Converts full-width letters, digits and punctuation to ASCII, and special dashes and spaces to plain ones. Chinese and Japanese keyboards
+ * produce full-width text such as `１０：３０`.
  */
 export function ordinaryWidth(text: string): string {
   return text

@@ -2,8 +2,8 @@ import { cancelled } from './clock.ts';
 import { collect } from './collect.ts';
 
 /**
- * The default number of concurrent reads. Latency dominates small reads from a remote store, so this many take about as long as one. The
- * number is also a store's default limit of concurrent requests.
+ * The default number of concurrent reads, which equals a store's default limit of concurrent requests. Small reads from a remote store are
+ * dominated by latency, so this many reads take about as long as one.
  */
 export const READS_AHEAD = 64;
 const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
@@ -11,7 +11,7 @@ const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
 export interface PrefetchOptions<Item, Value> {
   /** The number of items that are read ahead of the one in use. */
   readsAhead?: number | undefined;
-  /** Returns the memory that an item takes once it is read. Without it, only the number of items is limited. */
+  /** Returns how much memory an item takes once it is read. If this function is not given, only the number of items is limited. */
   bytesOf?: (item: Item) => number;
   /** The memory limit for the current item and the items that are read ahead. A larger item is read alone. */
   bytesMax?: number;

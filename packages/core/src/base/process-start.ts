@@ -62,8 +62,8 @@ export function placeOfPids(): string {
 }
 
 /**
- * Caches the result of `placeOfPids` on a system without /proc. Such a system has no containers, so all pids of the machine can be
- * compared.
+ * Caches the result of `placeOfPids` on a system without /proc. Such a system has no containers, so all its processes share one PID
+ * namespace.
  */
 let placeWithoutProc: string | undefined;
 

@@ -8,9 +8,9 @@ const STEPS = 20;
 const FACTOR_MAX = 100;
 
 /**
- * Multiplies a response timeout by ETCD_OPS_TEST_TIMEOUT_FACTOR, which tests set. The factor is 1 if it is unset or outside 1 to 100. The
- * timers in this file already apply the factor. Call this function for a timeout that is passed to a library, or that is shown in a
- * message.
+ * Multiplies a response timeout by ETCD_OPS_TEST_TIMEOUT_FACTOR, which tests set. If that variable is unset or outside 1 to 100, the factor
+ * is 1. The timers in this file already apply the factor. Call this function for a timeout that is passed to a library, or that is shown in
+ * a message.
  */
 export function stretched(timeoutMs: number): number {
   // oxlint-disable-next-line node/no-process-env -- All timers of a process share the factor, and tests change it while the process runs.
@@ -43,7 +43,10 @@ export class ResponseTimer implements Disposable {
     }, stepMs);
   }
 
-  /** Whether the timeout has expired. A polling loop reads this before each poll, so that it always polls once more after the timeout. */
+  /**
+   * Whether the timeout has expired. A polling loop should read this before each poll, and stop after that poll. It then always polls once
+   * after the timeout.
+   */
   get isOver(): boolean {
     return this.#passed >= this.#steps;
   }
@@ -88,7 +91,7 @@ export function isTimedOut(signal: AbortSignal | undefined): boolean {
 }
 
 /**
- * Returns the response, or undefined once a `ResponseTimer` has expired. The request itself continues.
+ * Waits for the response `asked`, and returns undefined if a `ResponseTimer` expires first. The request is not cancelled.
  * @throws the error of `asked`, if it fails before the timeout.
  */
 export async function answerWithin<Answer>(asked: Promise<Answer>, timeoutMs: number): Promise<Answer | undefined> {

@@ -14,7 +14,7 @@ export interface RetryOptions {
    */
   deadlineMs?: number;
   attemptsMax?: number;
-  /** The first delay, doubled after each attempt up to `delayMsMax`; each is randomly shortened by up to half. */
+  /** The first delay. It doubles after each attempt, up to `delayMsMax`. Each delay is randomly shortened by up to half. */
   delayMs?: number;
   delayMsMax?: number;
   /** Returns the exact delay after an attempt, instead of the exponential backoff. */
@@ -24,7 +24,7 @@ export interface RetryOptions {
    * an operator, and is thrown immediately.
    */
   shouldRetry?: (error: unknown) => boolean;
-  /** Delay requested by the server (Retry-After): the next attempt does not start earlier, whatever `delayMsMax` is. */
+  /** Returns the delay that the server requested with Retry-After. That delay is respected even if it exceeds `delayMsMax`. */
   askedDelayMs?: (error: unknown) => number | undefined;
   /** Called before each delay. The caller can use it to log the failure, at a higher log level as the delays get longer. */
   onRetry?: (failure: RetryFailure) => void;
@@ -44,9 +44,9 @@ const RETRY_DELAY_MS = 100;
 const RETRY_DELAY_MS_MAX = 10_000;
 
 /**
- * Retries a call. Do not nest retries: wrap a call once, in the code that knows its deadline, and not again in an outer caller.
- * @throws the error of the last attempt, or CANCELLED if the signal was aborted. If the signal timed out, it throws the last error before
- * the timeout, or else the error of the attempt that the timeout ended.
+ * Retries a call. Do not nest retries: wrap a call once, in the code that knows its deadline.
+ * @throws the error of the final attempt, or CANCELLED if the signal was aborted. If the signal timed out, the error comes from the most
+ * recent attempt that failed before the timeout. If there was no such attempt, it comes from the attempt that the timeout interrupted.
  */
 export async function retry<Result>(
   attempt: (signal: AbortSignal | undefined, attemptNumber: number) => Promise<Result>,

@@ -46,7 +46,7 @@ export class RunSummer {
     return { runBytes: this.#runBytes, runs: sums.map(crc32Hex).join('') };
   }
 
-  /** Starts a new run; called when the current one is full and more bytes follow. */
+  /** Starts a new block (run). It is called when the current block is full and more bytes follow. */
   #endRun(): void {
     this.#sums.push(this.#sum);
     this.#sum = 0;
@@ -132,7 +132,7 @@ export class SingleRuns {
   }
 
   /**
-   * Checks one run, given its CRC-32 and the offset at which it ended.
+   * Checks one block (run) of the file, given its CRC-32 and its end offset.
    * @throws EtcdOpsError OBJECT_DAMAGED naming the bytes that differ.
    */
   check(run: number, sum: number, end: number): void {

@@ -3,8 +3,9 @@ import zhCN from 'zod/v4/locales/zh-CN.js';
 import type { LocalizedText } from './localized-text.ts';
 
 /**
- * A zod validation issue with its text in English and Chinese. Zod preserves extra properties of an issue, such as `text`. `text` is a
- * function so that it is left out of the JSON in a ZodError's message, which therefore stays English.
+ * A zod validation issue with its text in English and Chinese. Zod preserves extra properties of an issue, such as `text`. Zod also
+ * serializes its issues as JSON into the message of a ZodError. `text` is a function so that it is omitted from that JSON, and the message
+ * stays in English.
  */
 interface Translated {
   text: () => LocalizedText;

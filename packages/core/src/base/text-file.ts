@@ -52,12 +52,15 @@ export function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/** Decodes a file that is read line by line: line ends become `\n`, and byte-order marks inside concatenated files are removed. */
+/**
+ * Decodes a file that is read line by line. Line endings become `\n`. Byte-order marks in the middle, left by concatenating files, are
+ * removed.
+ */
 export function decodeLines(bytes: Uint8Array): string {
   return decodeText(bytes).replaceAll('\uFEFF', '').replaceAll(/\r\n?/g, '\n');
 }
 
-/** Decodes a password file: a byte-order mark and one final line end are not part of the password, everything else is. */
+/** Decodes a password file. Only a byte-order mark and one final line ending are removed. */
 export function decodePassword(bytes: Uint8Array): string {
   return decodeText(bytes).replace(/(?:\r?\n|\r)$/, '');
 }
@@ -85,8 +88,8 @@ function tooLarge(path: string, bytesMax: number): Error {
 }
 
 /**
- * Text is detected as UTF-16 if zero bytes are this many times more common in one position of the byte pairs than in the other. A ratio
- * tolerates a few characters, such as U+4E00, that have their zero byte in the other position.
+ * The threshold for detecting UTF-16. Zero bytes must be this many times more common at even offsets than at odd offsets, or vice versa.
+ * Using a ratio tolerates a few characters, such as U+4E00, whose zero byte is on the other side.
  */
 const ZEROS_RATIO = 4;
 

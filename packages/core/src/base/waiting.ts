@@ -1,7 +1,7 @@
 import { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './clock.ts';
 
 interface Pacing {
-  /** The pause between the end of one call and the next. If it is a function, it gets the time since the start. */
+  /** The pause between the end of one call and the start of the next. If it is a function, it receives the time since polling began. */
   everyMs: number | ((elapsedMs: number) => number);
   signal?: AbortSignal | undefined;
   clock?: Clock;
@@ -46,7 +46,10 @@ export async function readUntil<Value>(
   }
 }
 
-/** Pauses and calls `work` in turn, until the signal is aborted or `work` throws. With `atOnce`, the first call precedes the first pause. */
+/**
+ * Calls `work` repeatedly with pauses in between, until the signal is aborted or `work` throws. It begins with a pause, unless `atOnce` is
+ * set.
+ */
 export async function repeatEvery(
   work: () => unknown,
   { everyMs, atOnce, signal, clock = systemClock }: Pacing & { signal: AbortSignal; atOnce?: boolean },
@@ -61,8 +64,9 @@ export async function repeatEvery(
 }
 
 /**
- * Returns the result of `work`, or undefined after the timeout. The work itself continues. This uses a plain timer, so use `answerWithin`
- * or `responseTimeout` to wait for a server's response. With `ref: false`, the process may exit during the wait.
+ * Returns the result of `work`, or undefined after the timeout. The work is not cancelled. This function uses a plain timer, which also
+ * counts stalls of this process. To wait for a server's response, use `answerWithin` or `responseTimeout` instead. With `ref: false`, the
+ * process may exit during the wait.
  * @throws the error of `work`, if it fails before the timeout; EtcdOpsError CANCELLED.
  */
 export async function withTimeout<Value>(

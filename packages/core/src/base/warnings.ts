@@ -1,9 +1,12 @@
 import { PLAIN_SURFACE, type Surface } from './remedy/remedy.ts';
 
-/** Objects that failed verification for the same reason: the first object, and the number of others. */
+/** A group of objects that failed verification for the same reason. It names one object, and counts the others. */
 type DoubtFacts = { key: string; others: number; reason: string };
 
-/** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
+/**
+ * Describes backups that are newer than the newest restorable revision. `unusable` names the first of their objects that cannot be used,
+ * with the reason.
+ */
 type LaterFacts = { capturedTo: number; unusable: string };
 
 /** A revision that etcd had reached at a time. */
@@ -14,11 +17,12 @@ export type UnstoredChanges = {
   reason: string;
   /** The last captured revision, if it is known. */
   captured?: { timeline: number; revision: number };
-  /**
-   * The state directory or NATS server that could not be reached. It is then unknown whether changes are still waiting there for upload.
-   */
+  /** The state directory or NATS server that could not be reached. If it is set, captured changes may still be waiting there for upload. */
   unreachable?: string;
-  /** When the daemon of the unreachable state directory last ran. Any later report from a daemon takes precedence over this warning. */
+  /**
+   * When the daemon that owns the unreachable state directory last ran. If a daemon has reported since then, its report overrides this
+   * warning.
+   */
   leftAt?: string;
   /** The latest revision that etcd is known to have reached, whether or not it was captured. */
   reached?: SeenRevision;
@@ -27,12 +31,12 @@ export type UnstoredChanges = {
 };
 
 /**
- * The last revision in the backups. `hosts` are the hosts whose daemons may still have changes to upload. A fleet keeps such changes in
- * NATS instead.
+ * The highest revision in the backups. `hosts` lists the hosts whose daemons may still have changes to upload. A fleet keeps pending
+ * changes in NATS, and not on its hosts.
  */
 type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: string[] };
 
-/** When a daemon or fleet last reported. */
+/** The host and time of the most recent report from a daemon or fleet. */
 type Heard = { host: string; at: string };
 
 /** The history below `revision` that a restore left out. */
@@ -41,7 +45,10 @@ type DroppedFacts = { revision: number; rows: number; bytes: number };
 /** A database of `bytes` that exceeds its quota. `neededBytes` is a quota that leaves space for new writes. */
 type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
 
-/** Keys of Kubernetes' encryption at rest. `unpack` has the flags that select the host files of that time, if the backups have any. */
+/**
+ * The keys that Kubernetes uses for encryption at rest. If the backups include the host's files from that time, `unpack` holds the flags
+ * that select those files.
+ */
 type KeyFacts = { keys: string[]; unpack?: string[] | undefined };
 
 /** Adds thousands separators. It avoids `toLocaleString`, whose first call would add 20 ms to a restore. */

@@ -4,7 +4,7 @@ import { EtcdOpsError } from './errors.ts';
 const BYTES_BETWEEN_DEFAULT = 8 * 1024 * 1024;
 
 export interface YielderOptions {
-  /** Bytes of work between two turns of the event loop; default 8 MiB. */
+  /** The number of bytes to process before yielding to the event loop. The default is 8 MiB. */
   bytesBetween?: number;
   signal?: AbortSignal | undefined;
 }

@@ -11,8 +11,8 @@ export async function cloneOrCopy(source: string, target: string, signal?: Abort
 }
 
 /**
- * Clones a file: the clone shares its blocks with the source until one of them is written, so nothing is copied. Returns false where
- * cloning is not possible. A target that exists already is left as it is.
+ * Clones a file without copying its data. The two files share their disk blocks until one of the files is modified. Returns false if
+ * cloning is not possible. An existing target is left unchanged.
  */
 export async function tryClone(source: string, target: string): Promise<boolean> {
   try {

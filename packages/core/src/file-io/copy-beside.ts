@@ -17,7 +17,10 @@ export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
-  /** Only this many bytes from the start of the source are written; default: all. The reported pieces still cover the whole source. */
+  /**
+   * The number of bytes to write, counted from the start of the source. By default, all bytes are written. The rest of the source is still
+   * read and reported to `onPiece`.
+   */
   writtenBytes?: number | undefined;
   pieceBytes: number;
   /** Receives the pieces in file order. If it throws, the copy stops. */
@@ -34,7 +37,8 @@ export interface CopyBesideOptions {
  */
 export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
   const { bytes, writtenBytes = bytes, pieceBytes, onPiece, busyUntil, signal } = options;
-  // The index of the next piece to copy. The threads claim pieces from it, and setting it past the end stops them.
+  // The index of the next piece of the file to copy. Each thread claims a piece by incrementing this counter. Setting it past the end stops
+  // the threads.
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const job: CopyJob = { source: source.fd, target: target.fd, bytes, writtenBytes, pieceBytes, next };
   const failures: unknown[] = [];
@@ -69,8 +73,8 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   // for a core, and the other would waste CPU spinning on that lock.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
   const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
-  // A second thread helps, although file systems let only one thread write to a file at a time. It reads and calculates checksums while the
-  // first thread writes.
+  // File systems let only one thread write to a file at a time, but a second thread still helps. It reads and calculates checksums while
+  // the first thread writes.
   if (cores > 1 && isWorthIt) threads.push(start());
   await Promise.all(threads);
   if (failures.length > 0) throw failures[0];

@@ -5,7 +5,7 @@ export interface CopyJob {
   target: number;
   /** Size of the source. */
   bytes: number;
-  /** Bytes from here on are read, but not written. */
+  /** The offset from which bytes are read but not written. */
   writtenBytes: number;
   pieceBytes: number;
   /** A shared counter with the index of the first piece that no thread has taken. */

@@ -6,8 +6,8 @@ import type { CopiedPiece, CopyJob } from './copy-job.ts';
 /** The size of one read. It is small enough for the data to stay in the CPU cache until it is written. */
 const CHUNK_BYTES = 256 * 1024;
 /**
- * The size of one write, the same as in the kernel's own file copy. Larger writes take twice as long in a virtual machine: Linux allocates
- * larger blocks of memory for them, and must often first get those blocks back from the host.
+ * The size of one write. The kernel's own file copy uses the same size. Larger writes take twice as long in a virtual machine, because
+ * Linux allocates larger blocks of memory for them. It must often reclaim those blocks from the host first.
  */
 const WRITE_BYTES = 64 * 1024;
 

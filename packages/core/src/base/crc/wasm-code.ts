@@ -28,7 +28,7 @@ const PAGE_BYTES = 65_536;
 export const POINTER = 0;
 const LIMIT = 1;
 
-/** A function of three i32 that returns an i32. */
+/** A WebAssembly function that takes three i32 parameters and returns an i32. */
 export interface WasmFunction {
   name: string;
   /** The number of i32 local variables that follow the parameters. */
@@ -86,7 +86,10 @@ export function increment(local: number, by: number): number[] {
   return [LOCAL_GET, local, ...constant(by), I32_ADD, LOCAL_SET, local];
 }
 
-/** Pushes a positive number. In signed LEB128, the sign bit of the last byte must stay clear. */
+/**
+ * Generates the instruction that pushes a positive constant. The constant is encoded as signed LEB128, so the sign bit of its last byte
+ * must stay clear.
+ */
 export function constant(value: number): number[] {
   const bytes = [I32_CONST];
   for (; value >= 0x40; value >>>= 7) bytes.push((value & 0x7f) | 0x80);

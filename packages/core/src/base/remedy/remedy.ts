@@ -6,7 +6,7 @@ import { shellLine } from './shell-command.ts';
  * Kubernetes resource.
  */
 export interface Surface {
-  /** Quotes a command to run, given its words after `etcd-ops` and without the flags that locate the cluster. */
+  /** Formats a command for the user to run. Pass the words that follow `etcd-ops`, without the flags that locate the cluster. */
   command: (...words: string[]) => string;
   /** Formats an option, given the name of its flag without dashes. */
   option: (name: string, value?: string | number) => string;

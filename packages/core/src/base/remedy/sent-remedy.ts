@@ -22,8 +22,8 @@ export function recordParts(text: (say: Surface) => string): string | undefined 
 }
 
 /**
- * Renders a text again for a `Surface`, using the commands and options that `recordParts` recorded. Returns the plain text if that record
- * is missing, is truncated, or belongs to another text.
+ * Renders a text for another kind of output (a `Surface`), using the commands and options that `recordParts` recorded. Returns the plain
+ * text if the recorded data is missing, is truncated, or belongs to another text.
  */
 export function renderParts(plain: string, recorded: string | number | undefined, say: Surface): string {
   try {

@@ -22,7 +22,7 @@ export function shellLine(words: readonly string[]): string {
   return words.map(visibleShellWord).join(' ');
 }
 
-/** Formats a command for a POSIX shell, with each flag and its value on a line. */
+/** Formats a command for a POSIX shell. Each flag is put on its own line, together with its value. */
 export function shellCommand(words: readonly string[]): string {
   return words.map(shellWord).reduce((line, word) => `${line}${word.startsWith('--') ? ' \\\n  ' : ' '}${word}`);
 }
