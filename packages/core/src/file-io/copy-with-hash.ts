@@ -22,7 +22,9 @@ export interface SnapshotHashes {
   bodySha256: string;
 }
 
-/** Hashes a snapshot of known size in one pass: the whole file, and the part covered by etcd's own trailing SHA-256. */
+/**
+ * Computes two hashes of a snapshot of known size in one pass. One covers the whole file. The other omits the SHA-256 that etcd appends.
+ */
 export class SnapshotHasher {
   readonly #bodyBytes: number;
   readonly #hash: Hash = createHash('sha256');
@@ -65,14 +67,15 @@ export class SnapshotHasher {
 export interface ReadAheadOptions {
   signal?: AbortSignal | undefined;
   readBytes?: number;
-  /** With two buffers, a chunk is valid only until the next one is requested. */
+  /** The number of read buffers. With only two, a chunk is valid only until the next chunk is requested. */
   bufferCount?: number;
   /** For a file that is still growing, resolves when the file has this many bytes or is complete. */
   untilWritten?: ((bytes: number) => Promise<void>) | undefined;
 }
 
 /**
- * Reads a file in chunks, and always has the next read in flight. By default, a chunk is valid until the third chunk after it is requested.
+ * Reads a file in chunks, and starts each read before the caller asks for it. Buffers are reused, so by default a chunk stays valid only
+ * until three more chunks have been requested.
  */
 export async function* readAhead(
   file: FileHandle,

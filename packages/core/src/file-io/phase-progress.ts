@@ -4,7 +4,7 @@ import { Yielder } from '../base/yielding.ts';
 export interface PhaseProgressOptions {
   signal?: AbortSignal | undefined;
   onBytes?: ((bytesDone: number) => void) | undefined;
-  /** Awaited at each yield, so that background writes can catch up. */
+  /** Called and awaited whenever the job yields to the event loop, so that background writes can catch up. */
   settle?: (() => Promise<void>) | undefined;
 }
 

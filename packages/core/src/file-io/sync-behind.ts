@@ -7,7 +7,10 @@ import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
  * file system commits.
  */
 const SYNC_BYTES = 32 * 1024 * 1024;
-/** A throttled job keeps writing during a sync only if the disk is fast enough for the throttle to allow pieces of this size. */
+/**
+ * A throttled job may keep writing during a sync only on a fast disk. A disk counts as fast if the throttle allows this many bytes between
+ * two syncs.
+ */
 const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 
 /** Syncs a file repeatedly while it is being written, so that the final sync is short. It respects the job's I/O throttle. */
@@ -25,12 +28,13 @@ export class SyncBehind implements AsyncDisposable {
     this.#pace = paceFor(file);
   }
 
-  /** Reports the position up to which the file is written. Only a throttled job has to wait. It never rejects. */
+  /** Reports the position up to which the file has been written. The call waits only if the job is throttled, and never rejects. */
   async reached(position: number): Promise<void> {
     const pace = this.#pace;
     const bytes = position - this.#syncedFrom;
     if (pace !== undefined) {
-      // Sync slightly early, because writes seldom add up to exactly one piece, and waiting for one more write could double the piece.
+      // Sync slightly before the throttle's limit is reached. Writes seldom add up to exactly that limit, and one more write could double
+      // the amount to sync.
       if (bytes < pace.pieceBytes - PIECE_BYTES_MIN / 4) return;
       await this.#syncing;
       await pace.rest();
@@ -43,8 +47,8 @@ export class SyncBehind implements AsyncDisposable {
         this.#failure ??= error instanceof Error ? error : new Error(String(error));
       },
     );
-    // On a slow disk, stop writing until the sync ends. Otherwise the sync would also flush data that is written while it starts, and would
-    // take too long.
+    // On a slow disk, stop writing until the sync ends. Otherwise the sync would also flush the newly written data, and would take too
+    // long.
     if (pace !== undefined && pace.pieceBytes < OVERLAP_BYTES_MIN) await this.#syncing;
   }
 

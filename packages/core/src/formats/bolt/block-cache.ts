@@ -29,8 +29,8 @@ interface Block {
 const BLOCK_BYTES = PAGE_SIZE_MAX;
 const BLOCKS_MIN = 4;
 /**
- * The largest allocation for one page with its overflow pages. It limits the memory that a damaged page header can cause to be allocated,
- * and is twice the largest value that bbolt accepts.
+ * The maximum size of one page with its overflow pages. It is twice the largest value that bbolt accepts. The limit prevents a damaged page
+ * header from causing an unbounded allocation.
  */
 const PAGE_RUN_BYTES_MAX = 2 ** 32;
 
@@ -45,9 +45,9 @@ export interface BlockCacheOptions {
 }
 
 /**
- * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. In an old database, a tree's pages
- * are scattered, and reading a whole block for each 4 KiB page would read sixteen times too much. So a whole block is read only for
- * sequential access: when the page follows the previous page, or lies right after a cached block. Any other uncached page is read alone.
+ * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. In a long-lived database, a tree's
+ * pages are scattered, so loading a block for each 4 KiB page would read sixteen times too much. A whole block is therefore read only for
+ * sequential access, when the page follows the previous page or a cached block. Other uncached pages are read individually.
  */
 export class BlockCache implements PageSource {
   readonly path: string;
@@ -61,7 +61,7 @@ export class BlockCache implements PageSource {
   readonly #ring: Block[] = [];
   #hand = 0;
   #latest: Block | undefined;
-  /** The id of the page after the one that was loaded last. */
+  /** The id of the page that follows the most recently loaded page. */
   #following = -1;
 
   constructor(options: BlockCacheOptions) {

@@ -9,9 +9,12 @@ import { readMetaPages, type BoltMeta, type MetaPages } from './meta.ts';
 const CACHE_BYTES_DEFAULT = 8 * 1024 * 1024;
 
 export interface BoltFileOptions {
-  /** Memory for blocks of the file; default 8 MiB. */
+  /** The size of the block cache. The default is 8 MiB. */
   cacheBytes?: number;
-  /** Bytes after the database: 32 in an etcd snapshot (its SHA-256). Default: derived from the size. */
+  /**
+   * The number of bytes after the database. An etcd snapshot has 32, which hold its SHA-256. By default, the number is derived from the
+   * file's size.
+   */
   trailerBytes?: 0 | 32;
   /** A read-only base file that supplies the first pages, if this file is an overlay that holds only meta pages and appended pages. */
   lower?: LowerFile | undefined;
@@ -57,7 +60,7 @@ export class BoltFile implements Disposable {
     this.#root = new Bucket(this.pages, '', header, current.rootPage);
   }
 
-  /** @throws EtcdOpsError BOLT_DAMAGED for a truncated or foreign file, DISK_FAILED when it cannot be read. */
+  /** @throws EtcdOpsError BOLT_DAMAGED if the file is truncated or is not a bbolt file, DISK_FAILED if it cannot be read. */
   static open(path: string, options: BoltFileOptions = {}): BoltFile {
     const descriptor = openForReading(path);
     try {

@@ -70,7 +70,7 @@ export class BoltWriter implements Disposable {
   }
 
   /**
-   * Opens a private copy for editing, and truncates anything after its pages.
+   * Opens a private copy of a database for editing, and removes any bytes after the last page.
    * @throws EtcdOpsError BOLT_DAMAGED, DISK_FAILED
    */
   static open(path: string, options: BoltWriterOptions = {}): BoltWriter {
@@ -109,7 +109,7 @@ export class BoltWriter implements Disposable {
     return this.#meta.pageSize;
   }
 
-  /** Size of the file if it were committed now, without the pages in progress. */
+  /** The size that the file would have if it were committed now. Pages that are still being filled are not counted. */
   get fileBytes(): number {
     return this.#pages.highWaterMark * this.pageSize;
   }
@@ -175,8 +175,8 @@ export class BoltWriter implements Disposable {
 
   /**
    * Commits all changes by writing the root leaf, the file length and both meta pages. bbolt normally writes transaction T to meta page T
-   * mod 2, but a snapshot does not follow that rule. If only one meta page were written, bbolt could choose the old one. With `sync` (the
-   * default), the data is synced to disk first, and then the meta pages.
+   * mod 2, but a snapshot does not follow that rule. So if only one meta page were written, bbolt could choose the outdated page. With
+   * `sync` (the default), the data is synced to disk before the meta pages.
    */
   commit(options: { sync?: boolean } = {}): void {
     const sync = options.sync ?? true;
@@ -225,7 +225,10 @@ export class BoltWriter implements Disposable {
     this.close();
   }
 
-  /** Writes all pages except the meta pages, and sets the file length. Returns the meta pages to write, the older one first. */
+  /**
+   * Writes all pages except the meta pages, and sets the file length. Returns the two meta pages to write, in order of their transaction
+   * ids.
+   */
   #finishPages(): [BoltMeta, BoltMeta] {
     assert(this.#unfinished.size === 0, `unfinished right edges: ${[...this.#unfinished].join(', ')}`);
     const builder = new TreeBuilder(this.#pages);

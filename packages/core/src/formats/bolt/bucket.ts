@@ -9,7 +9,7 @@ export interface BucketHeader {
   /** The id of the bucket's root page, or 0 for an inline bucket. */
   rootPage: number;
   sequence: bigint;
-  /** The embedded leaf page when inline. */
+  /** The embedded leaf page of an inline bucket. */
   inline: Buffer | undefined;
 }
 
@@ -33,10 +33,10 @@ export function decodeBucketHeader(source: PageSource, page: number, value: Buff
   return { rootPage, sequence, inline: Buffer.from(value.subarray(BUCKET_HEADER_BYTES)) };
 }
 
-/** One bucket, read only. Valid while its file is open. */
+/** A read-only bbolt bucket. It is valid while its file is open. */
 export class Bucket {
   readonly name: string;
-  /** 0 when the bucket is stored inline. */
+  /** The id of the bucket's root page, or 0 if the bucket is stored inline. */
   readonly rootPage: number;
   readonly sequence: bigint;
   readonly #source: PageSource;
@@ -83,7 +83,7 @@ export class Bucket {
     return Buffer.from(cursor.value);
   }
 
-  /** A nested bucket. etcd has none below its top-level ones. */
+  /** Returns a nested bucket. etcd itself uses only top-level buckets. */
   bucket(name: string): Bucket | undefined {
     const wanted = Buffer.from(name);
     const cursor = this.cursor();

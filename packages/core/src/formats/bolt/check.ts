@@ -50,13 +50,13 @@ export interface BoltCheckOptions {
   onLeaf?: ((rootPage: number, leaf: LeafView) => void) | undefined;
 }
 
-/** A page to visit, with the range that its parent defines for its keys. */
+/** A page that is still to be checked, with the key range that its parent page assigns to it. */
 interface Visit {
   id: number;
   depth: number;
-  /** Keys must be >= this; undefined at a bucket's root. */
+  /** The inclusive lower bound of the page's keys. It is undefined for the root page of a bucket. */
   from: Buffer | undefined;
-  /** Keys must be < this. */
+  /** The exclusive upper bound of the page's keys. */
   below: Buffer | undefined;
 }
 
@@ -182,7 +182,7 @@ class Check {
     if (visit.depth >= TREE_DEPTH_MAX) throw this.#damaged(page.id, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
     this.#report.branches++;
     let below = visit.below;
-    // Push the children from right to left, so that they are popped in key order. That is mostly also their order in the file.
+    // Push the children from right to left, so that they are popped in key order. Key order usually matches their order in the file.
     for (let child = page.count - 1; child >= 0; child--) {
       const from = Buffer.from(page.key(child));
       pending.push({ id: page.child(child), depth: visit.depth + 1, from, below });
@@ -224,7 +224,7 @@ class Check {
     const { meta } = this.#file;
     for (let page = 2; page < meta.highWaterMark; page++) {
       if (this.#seen.has(page)) continue;
-      // Without a stored list, bbolt treats every unreachable page as free.
+      // If the file stores no free list, bbolt treats every unreachable page as free.
       if (meta.freelistPage !== undefined && !this.#free.has(page)) {
         throw this.#damaged(page, 'it is neither referenced nor free');
       }

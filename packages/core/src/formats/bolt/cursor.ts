@@ -6,7 +6,7 @@ import { Page } from './page.ts';
 export class Cursor {
   readonly #source: PageSource;
   readonly #rootPage: number;
-  /** One page and position for each level from the root down to the leaf; pages are reused. */
+  /** The current page at each level of the tree, from the root down to the leaf. The page objects are reused. */
   readonly #pages: Page[] = [];
   readonly #positions: number[] = [];
   #depth = 0;
@@ -90,7 +90,7 @@ export class Cursor {
     return true;
   }
 
-  /** Climbs to the nearest branch that has a neighbour in that direction, and steps there. */
+  /** Moves up the tree until a branch page has another child in the direction of `step`, and selects that child. */
   #ascend(step: 1 | -1): boolean {
     for (let level = this.#depth - 1; level >= 0; level--) {
       const position = this.#positions[level]! + step;
@@ -109,7 +109,7 @@ export class Cursor {
     if (this.#rootPage !== 0) this.#load(0, this.#rootPage);
   }
 
-  /** Descends from the current level to a leaf; `choose` returns the position on each page. */
+  /** Descends from the current level to a leaf. On each page, `choose` returns the position to select. */
   #descend(choose: (page: Page) => number): void {
     for (;;) {
       const page = this.#pages[this.#depth]!;

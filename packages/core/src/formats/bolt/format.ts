@@ -26,8 +26,8 @@ export const KEY_BYTES_MAX = 32_768;
 export const VALUE_BYTES_MAX = 2 ** 31 - 2;
 export const PAGE_COUNT_MAX = 0xffff;
 /**
- * The maximum depth of a tree, which limits the work that a damaged file can cause. Even with two children per branch, it allows 2^64
- * leaves.
+ * The maximum depth of a tree, which limits the work that a damaged file can cause. No valid file is deeper: even with only two children
+ * per branch, this depth allows 2^64 leaves.
  */
 export const TREE_DEPTH_MAX = 64;
 
@@ -36,7 +36,9 @@ export const SNAPSHOT_TRAILER_BYTES = 32;
 
 const TWO_POW_32 = 0x1_0000_0000;
 
-/** Reads a u64 as a double. Values above 2^53 lose precision, so callers limit them; no real page or offset comes near. */
+/**
+ * Reads a u64 as a double. Values above 2^53 lose precision, so callers must check the range. Valid page ids and offsets are far smaller.
+ */
 export function readUint64(view: DataView, offset: number): number {
   return view.getUint32(offset, true) + view.getUint32(offset + 4, true) * TWO_POW_32;
 }

@@ -2,8 +2,8 @@ import type { BlockCache } from './block-cache.ts';
 import { boltDamaged, FREELIST_PAGE, PAGE_HEADER_BYTES, readUint64 } from './format.ts';
 
 /**
- * This count in the header means that the real count does not fit into a u16, and is stored in the first u64. Source: bbolt
- * internal/freelist.
+ * A special value of the count in a free list's header. It means that the real count does not fit into a u16, and is stored in the list's
+ * first u64. Source: bbolt internal/freelist.
  */
 const COUNT_IN_FIRST_ENTRY = 0xffff;
 const ENTRY_BYTES = 8;
@@ -11,7 +11,7 @@ const ENTRIES_PER_READ = 8192;
 
 export interface StoredFreelist {
   page: number;
-  /** Pages that the list itself takes. */
+  /** The number of pages that the free list itself occupies. */
   pageCount: number;
   entryCount: number;
 }

@@ -3,7 +3,10 @@ import { ELEMENT_BYTES, PAGE_COUNT_MAX, PAGE_HEADER_BYTES } from './format.ts';
 /** The largest buffer that is kept for reuse. A buffer that grew beyond this size for a large entry is released afterwards. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 
-/** Buffers the entries of the bbolt leaf that is being filled: their keys and values contiguously, and their sizes separately. */
+/**
+ * Buffers the entries of a bbolt leaf page while it is being filled. Keys and values are stored contiguously, and their sizes are stored
+ * separately.
+ */
 export class LeafInProgress {
   readonly #pageSize: number;
   /** The keys and values. The buffer has the size of one page, and grows for a larger entry. */
@@ -60,7 +63,7 @@ export class LeafInProgress {
     this.used = needed;
   }
 
-  /** Writes the element table at `base`; the data follows it directly. */
+  /** Writes the leaf's element table at the offset `base`. The keys and values come directly after the table. */
   writeElements(view: DataView, base: number): void {
     let position = this.count * ELEMENT_BYTES;
     for (let entry = 0, element = base; entry < this.count; entry++, element += ELEMENT_BYTES) {

@@ -34,8 +34,8 @@ export class LowerReader implements Disposable {
   readonly #descriptor: number;
   readonly #runs: SingleRuns | undefined;
   /**
-   * Caches the last two verified reads, newest first. Two are needed, because a branch page is stored after its leaves but read before
-   * them.
+   * Caches the two most recent verified reads, newest first. One would not be enough, because a scan alternates between a branch page and
+   * its leaves, which are stored before it.
    */
   #parts: [Part, Part] = [
     { offset: 0, bytes: 0 },
@@ -51,7 +51,8 @@ export class LowerReader implements Disposable {
   }
 
   /**
-   * Reads at most `length` bytes to `start` of the target. Returns their number, which is 0 only at the end of the file.
+   * Reads at most `length` bytes into `target`, at the offset `start`. Returns the number of bytes read, which is 0 only at the end of the
+   * file.
    * @throws EtcdOpsError DISK_FAILED, and OBJECT_DAMAGED naming the bytes that differ.
    */
   read(target: Buffer, start: number, length: number, offset: number): number {

@@ -22,7 +22,9 @@ export interface BoltMeta {
   /** The root page of the root bucket, which holds the top-level buckets. */
   rootPage: number;
   rootSequence: bigint;
-  /** Undefined when the free list is not stored (etcd on Linux); bbolt then finds the free pages itself. */
+  /**
+   * The page of the free list. It is undefined if the list is not stored, as with etcd on Linux. bbolt then finds the free pages itself.
+   */
   freelistPage: number | undefined;
   /** Pages with this id or a higher one are not part of the database, even if the file is longer. */
   highWaterMark: number;
@@ -44,7 +46,7 @@ export interface MetaPages {
 export function readMetaPages(descriptor: number, fileBytes: number, path: string): MetaPages {
   const first = readMetaAt(descriptor, 0);
   let second: BoltMeta | undefined;
-  // If the first meta page is invalid, the page size is unknown, so every possible position of the second one is tried.
+  // If the first meta page is invalid, the page size is unknown. In that case, look for the second meta page at every possible page size.
   for (let size = first?.pageSize ?? PAGE_SIZE_MIN; size <= PAGE_SIZE_MAX && second === undefined; size *= 2) {
     const candidate = readMetaAt(descriptor, size);
     if (candidate?.pageSize === size) second = candidate;
@@ -56,10 +58,10 @@ export function readMetaPages(descriptor: number, fileBytes: number, path: strin
   return { current, pages: [first, second] };
 }
 
-/** The bytes that hold the start of both meta pages, whatever the page size. */
+/** The number of bytes at the start of a file that is enough to read both meta pages, whatever the page size. */
 export const DATABASE_HEAD_BYTES = PAGE_SIZE_MAX + PAGE_HEADER_BYTES + META_BODY_BYTES;
 
-/** Returns whether the first bytes of a file are those of bbolt. If the first meta page is damaged, the second one identifies it. */
+/** Returns whether a file is a bbolt database, judging by its first bytes. One intact meta page is enough to recognise it. */
 export function beginsDatabase(head: Buffer): boolean {
   return META_OFFSETS.some(
     (page) => head.length >= page + PAGE_HEADER_BYTES + 4 && head.readUInt32LE(page + PAGE_HEADER_BYTES) === MAGIC,
@@ -73,7 +75,7 @@ export function declaredBytes(head: Buffer): number | undefined {
   return metas.length === 0 ? undefined : Math.max(...metas.map((meta) => meta.highWaterMark * meta.pageSize));
 }
 
-/** A whole meta page of `meta.pageSize` bytes. */
+/** Encodes a whole meta page of `meta.pageSize` bytes. */
 export function encodeMetaPage(page: 0 | 1, meta: BoltMeta): Buffer {
   const bytes = Buffer.alloc(meta.pageSize);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -91,12 +91,12 @@ export class PageWriter implements PageSource {
     return page;
   }
 
-  /** True when a page of this many bytes fits into `allocate`; larger ones go through `writeLarge`. */
+  /** Returns whether `allocate` can provide a page of this size. Larger pages must be written with `writeLarge`. */
   fitsWindow(bytes: number): boolean {
     return bytes <= WINDOW_BYTES - this.pageSize;
   }
 
-  /** Writes one page with overflow straight from `data`, which may have the size of the largest value. */
+  /** Writes one page and its overflow pages directly from `data`, without buffering. `data` may be as large as the largest value. */
   writeLarge(flags: number, count: number, elements: Buffer, data: Buffer): number {
     this.flush();
     const id = this.#windowPage;
@@ -119,7 +119,7 @@ export class PageWriter implements PageSource {
     return id;
   }
 
-  /** Passes all data to the operating system; with `writeBehind`, to the writing threads. */
+  /** Hands all buffered data to the operating system. With `writeBehind`, it starts background writes instead. */
   flush(): void {
     if (this.#used === 0) return;
     this.#room?.take(this.#used);
@@ -149,7 +149,7 @@ export class PageWriter implements PageSource {
     this.#flights?.landNow();
   }
 
-  /** Returns a promise that resolves when no background write uses the file any more, or undefined if none does now. */
+  /** Returns a promise that resolves when all background writes have ended, or undefined if none is running. */
   inUse(): Promise<void> | undefined {
     return this.#flights === undefined || this.#flights.isEmpty ? undefined : this.#flights.ended();
   }

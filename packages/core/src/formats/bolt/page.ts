@@ -13,7 +13,7 @@ import {
 
 const NOTHING = Buffer.alloc(0);
 
-/** A leaf during a scan. Every view is valid only until the scan's next step. */
+/** A leaf page as a scan presents it. The page and its buffers are valid only until the scan advances. */
 export interface LeafView {
   readonly id: number;
   readonly count: number;
@@ -32,7 +32,7 @@ export interface LeafView {
   keyLength(entry: number): number;
   valueLength(entry: number): number;
   isBucket(entry: number): boolean;
-  /** The bytes `key value key value ...` of the entries [from, to). Only when `contiguous`. */
+  /** Returns the entries [from, to) as one slice, `key value key value ...`. Call it only if `contiguous` is true. */
   run(from: number, to: number): Buffer;
 }
 
@@ -131,7 +131,7 @@ export class Page implements LeafView {
     return compareBytes(this.buffer, offset, offset + this.keyLength(entry), key, 0, key.length);
   }
 
-  /** The first entry whose key is >= `key`; `count` when there is none. */
+  /** Returns the index of the first entry whose key is >= `key`, or `count` if there is none. */
   lowerBound(key: Uint8Array): number {
     let low = 0;
     let high = this.count;
@@ -143,7 +143,10 @@ export class Page implements LeafView {
     return low;
   }
 
-  /** The child of this branch that can hold `key`: the last one whose key is <= it, else the first. */
+  /**
+   * Returns the index of the child page that can hold `key`. That is the last child whose key is <= `key`, or the first child if there is
+   * none.
+   */
   childIndexFor(key: Uint8Array): number {
     const index = this.lowerBound(key);
     if (index < this.count && this.compareKey(index, key) === 0) return index;

@@ -11,9 +11,9 @@ export interface RightEdgeOptions {
   pages: PageWriter;
   /** The existing bucket, or undefined to start an empty one. */
   bucket: Bucket | undefined;
-  /** Every key >= this is removed. */
+  /** Before appending, all keys greater than or equal to this key are removed. */
   dropFrom?: Uint8Array | undefined;
-  /** Let leaves of `appendRows` and `appendEntries` span several pages where that saves space. */
+  /** Lets the leaves that `appendRows` and `appendEntries` create span several pages, if that saves space. */
   isDense?: boolean | undefined;
   /** Called with the new root page at the end. */
   onFinish: (rootPage: number) => void;
@@ -80,7 +80,7 @@ export class RightEdge {
     this.#builder.appendEntries(leaf, from, to);
   }
 
-  /** Writes the rest of the tree. No more entries can be appended; BoltWriter.commit makes it the file's content. */
+  /** Writes the rest of the tree. No more entries can be appended afterwards. The new tree takes effect with `BoltWriter.commit`. */
   finish(): void {
     assert(!this.#finished, 'the right edge is finished already');
     this.#finished = true;
@@ -148,7 +148,7 @@ function takeSpineApart(
     keys.forEach((key, child) => builder.addChild(level, key, children[child]!));
   });
   const whole = page.count > 0 && (dropFrom === undefined || page.compareKey(page.count - 1, dropFrom) < 0);
-  // A leaf with overflow holds large values: it is reused instead of copied.
+  // A leaf with overflow pages holds large values, so reuse it in place instead of copying it.
   if (whole && page.byteLength > pages.pageSize) builder.addChild(0, Buffer.from(page.key(0)), page.id);
   else takeEntries(page, builder, dropFrom);
 }

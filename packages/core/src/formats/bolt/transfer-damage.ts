@@ -6,8 +6,8 @@ import { readMetaPages } from './meta.ts';
 const TRAILER_BYTES = 32;
 const HEAD_BYTES = 8 * 1024 * 1024;
 /**
- * If this many LF bytes in a row each follow a CR, the file was transferred as text. In binary data, only one LF in 256 follows a CR by
- * chance.
+ * A file is considered to have been transferred as text if this many consecutive line feeds are all preceded by a carriage return. In
+ * binary data, that is true of only one line feed in 256.
  */
 const LINE_ENDS_MIN = 8;
 const AGAIN = {

@@ -30,7 +30,7 @@ export const DENSE_SLACK_SHARE = 1 / 16;
 interface Level {
   keys: Buffer[];
   pages: number[];
-  /** Size of the branch that they would form. */
+  /** The size of a branch page that would hold all of these pages as children. */
   bytes: number;
 }
 
@@ -72,7 +72,7 @@ export class TreeBuilder {
     this.#leaf.copyData(value, 0, value.length);
   }
 
-  /** Adds the rows [from, to): as many as fit into the leaf are copied in one piece. */
+  /** Adds the rows [from, to) of a block. All rows that fit into the current leaf are copied in one operation. */
   appendRows(block: RowBlock, from: number, to: number): void {
     const { data, offsets } = block;
     const leaf = this.#leaf;
@@ -93,7 +93,10 @@ export class TreeBuilder {
     }
   }
 
-  /** Adds the entries [from, to) of another file's leaf: as many as fit are copied in one piece. Buckets are not accepted. */
+  /**
+   * Adds the entries [from, to) of a leaf in another file. All entries that fit into the current leaf are copied in one operation. The
+   * entries must not be buckets.
+   */
   appendEntries(source: LeafView, from: number, to: number): void {
     const leaf = this.#leaf;
     if (!source.contiguous) {
@@ -117,7 +120,7 @@ export class TreeBuilder {
     }
   }
 
-  /** Adds a finished subtree after all others: a leaf on level 0, a branch over leaves on level 1, and so on. */
+  /** Appends a finished subtree. Its level is 0 for a leaf, 1 for a branch whose children are leaves, and so on. */
   addChild(level: number, key: Buffer, page: number): void {
     const waiting = this.#level(level);
     waiting.keys.push(key);
@@ -163,7 +166,7 @@ export class TreeBuilder {
     if (fillsLeaf) this.#writeLeaf();
   }
 
-  /** Writes the leaf in progress, whose data is at [start, end). */
+  /** Writes the leaf that is being filled. Its keys and values are the bytes [start, end) of `data`. */
   #writeLeaf(data = this.#leaf.data, start = 0, end = this.#leaf.used): void {
     const leaf = this.#leaf;
     if (leaf.count === 0) return;
@@ -193,7 +196,10 @@ export class TreeBuilder {
     return this.#pages.allocate(LEAF_PAGE, 0, PAGE_HEADER_BYTES).id;
   }
 
-  /** Writes a branch over all but the last two children of a level that has outgrown one branch. */
+  /**
+   * Writes a branch page for a level whose pending pages no longer fit into one branch. The last two pages stay pending, so that the next
+   * branch has at least two children.
+   */
   #writeFullBranch(level: number): void {
     const waiting = this.#level(level);
     if (PAGE_HEADER_BYTES + waiting.bytes <= this.#pages.pageSize) return;

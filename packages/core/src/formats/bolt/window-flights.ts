@@ -6,7 +6,7 @@ const writeLater = promisify(write);
 /** The maximum number of buffers that are kept for reuse. It equals the number of buffers written between two calls of `settle(1)`. */
 const SPARES_MAX = 4;
 
-/** Buffer for pages on their way to the file. */
+/** A buffer for pages that have not yet been written to the file. */
 export interface Window {
   buffer: Buffer;
   view: DataView;
@@ -35,7 +35,7 @@ export class WindowFlights {
     this.#descriptor = descriptor;
   }
 
-  /** A window that can be reused. */
+  /** Returns a buffer that is free for reuse, if there is one. */
   takeSpare(): Window | undefined {
     return this.#spares.pop();
   }
@@ -57,7 +57,7 @@ export class WindowFlights {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** Writes all windows in flight synchronously, for a read or commit that cannot wait. */
+  /** Synchronously writes all buffers whose background writes are still pending. It is used by a read or commit that cannot wait. */
   landNow(): void {
     for (const flight of this.#flights.keys()) {
       if (this.#landed.has(flight)) continue;

@@ -12,8 +12,8 @@ import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
 /**
- * The size of output chunks. It is kept below 128 KiB, because the services' malloc settings would allocate each larger buffer with a
- * separate mmap call (docs/operations/monitoring.md, Memory).
+ * The size of output chunks. It is kept below 128 KiB, because with the services' malloc settings each larger buffer would need its own
+ * mmap call (docs/operations/monitoring.md, Memory).
  */
 const COMPRESSED_CHUNK_BYTES = 64 * 1024;
 const PLAIN_CHUNK_BYTES = 256 * 1024;
@@ -44,8 +44,8 @@ export interface DecompressOptions {
 }
 
 /**
- * Decompresses the bytes piped through it, one chunk at a time. Fails with OBJECT_DAMAGED when they are wrong, truncated, or hold more than
- * `plainBytesMax`.
+ * Returns a stream that decompresses its input, one chunk at a time. The stream fails with OBJECT_DAMAGED if the input is corrupt or
+ * truncated, or if the output exceeds `plainBytesMax`.
  */
 export function decompressStream(codec: Codec, options: DecompressOptions): Transform {
   const stream = createDecompressor(codec);

@@ -11,7 +11,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
 
-/** The largest output chunk. It limits how much memory a forged length field can cause to be allocated in advance. */
+/** The maximum size of an output chunk. The limit prevents a forged length field from causing a large allocation in advance. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
 
 /** Compresses a block held in memory, by default at level 1. `none` returns the given bytes themselves. */

@@ -8,8 +8,8 @@ import type { Codec } from './codec.ts';
 export const LEVEL_DEFAULT = 1;
 
 /**
- * The highest level of each codec. The lowest is 1. zstd's levels above 19 are excluded, because they need more memory than a restoring
- * host may have.
+ * The highest compression level of each codec. The lowest is always 1. zstd's levels above 19 are excluded, because they may need more
+ * memory than is available on the host that runs a restore.
  */
 export const LEVEL_MAX: Readonly<Record<Codec, number>> = { none: 1, gzip: 9, zlib: 9, zstd: 19 };
 

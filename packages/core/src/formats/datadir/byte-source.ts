@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
-/** Bytes from memory or a file, read in windows. */
+/** Gives access to byte ranges of a buffer or a file. */
 export interface ByteSource extends Disposable {
   readonly bytes: number;
   /** Returns exactly `length` bytes; the range must be within `bytes`. The view is valid until the next read. */
@@ -17,7 +17,7 @@ export function memorySource(buffer: Buffer): ByteSource {
   };
 }
 
-/** Reads a file through one window of 1 MiB, which grows only for a larger record. */
+/** Reads a file through a reusable buffer of 1 MiB. The buffer grows only if a single record is larger. */
 export function fileSource(path: string): ByteSource {
   const descriptor = openSync(path, 'r');
   const bytes = fstatSync(descriptor).size;

@@ -2,8 +2,9 @@
 const GO_ESCAPES = /[<>&\u2028\u2029]/g;
 
 /**
- * Encodes a JSON string with exactly the bytes that Go's encoding/json writes. Control characters other than tab, newline and return are
- * not supported: Go releases write them differently, so names that contain them are refused earlier (initial-cluster.ts).
+ * Encodes a JSON string with exactly the bytes that Go's encoding/json writes. The only supported control characters are tab, newline and
+ * carriage return, because Go releases differ in how they write the others. initial-cluster.ts rejects member names with control
+ * characters.
  */
 export function goJsonString(text: string): string {
   return JSON.stringify(text).replace(

@@ -4,7 +4,7 @@ import type { LocalizedText } from '../../base/localized-text.ts';
 /** One member of the restored cluster: its name and the peer URLs it advertises. */
 export interface MemberSpec {
   name: string;
-  /** Normalised as Go prints them, in ascending order. */
+  /** The peer URLs, sorted, and normalised as Go prints them. */
   peerUrls: string[];
 }
 

@@ -6,14 +6,14 @@ import { checkMemberSpecs, type MemberSpec } from './initial-cluster.ts';
 export interface Member {
   id: bigint;
   name: string;
-  /** In ascending order. */
+  /** The peer URLs, sorted in ascending order. */
   peerUrls: string[];
 }
 
 /** The cluster id and the member ids of a newly bootstrapped cluster. */
 export interface Membership {
   clusterId: bigint;
-  /** Sorted by id, ascending: the order of every list that etcd writes. */
+  /** The members in ascending order of their ids. etcd writes all its member lists in this order. */
   members: Member[];
 }
 

@@ -1,7 +1,7 @@
 const VARINT_BYTES_MAX = 10;
 const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
 
-/** One field of a protobuf message: varints as bigint, length-delimited ones as a view. */
+/** One field of a protobuf message. A varint is represented as a bigint, and a length-delimited field as a view of the message's bytes. */
 export interface ProtoField {
   field: number;
   value: bigint | Buffer;
@@ -42,7 +42,7 @@ export function readProto(bytes: Buffer): ProtoField[] {
   return fields;
 }
 
-/** The fields of a message by number. Each may occur once; unexpected fields are refused. */
+/** The fields of a protobuf message, by field number. A repeated or unexpected field is an error. */
 export class ProtoMessage {
   readonly #fields = new Map<number, bigint | Buffer>();
 
@@ -54,7 +54,7 @@ export class ProtoMessage {
     }
   }
 
-  /** Returns an unsigned number, 0 when the field is missing: etcd 3.7 omits unset fields, older versions write the zero. */
+  /** Returns an unsigned number, or 0 if the field is missing. etcd 3.7 omits unset fields, whereas older versions write them as zero. */
   varint(field: number): bigint {
     const value = this.#fields.get(field) ?? 0n;
     if (typeof value !== 'bigint') throw new ProtoError(`field ${field} is not a number`);

@@ -4,8 +4,8 @@ const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
 const PROTO_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Writes one protobuf message, field by field in the order of the calls. Supports only what etcd's raft files need: varints and
- * length-delimited fields. Zero scalars are written when requested, as etcd's gogo proto2 messages do.
+ * Writes one protobuf message, field by field in the order of the calls. It supports only varints and length-delimited fields, which is all
+ * that etcd's raft files need. A field with the value zero is written and not omitted, as in etcd's gogo proto2 messages.
  */
 export class ProtoWriter {
   readonly #parts: Buffer[] = [];

@@ -13,18 +13,18 @@ export const RESTORED_TERM = 1;
 
 /**
  * Returns a raft term above any term that clients of the old cluster have seen. This is needed because Patroni rejects a lower term unless
- * the cluster id changes (StaleEtcdNodeGuard in patroni/dcs/etcd.py). Backups do not record the last term, so the current time in
- * milliseconds is used. No real term can be that high, because no cluster holds an election every millisecond.
+ * the cluster id changes (StaleEtcdNodeGuard in patroni/dcs/etcd.py). Backups do not record the old cluster's term, so the current time in
+ * milliseconds is used as the term. No real term can be that high, because no cluster holds an election every millisecond.
  */
 export function raisedTerm(nowMs: number, knownTerm = RESTORED_TERM): number {
   return Math.max(Math.floor(nowMs), knownTerm);
 }
 
 export interface RaftFiles {
-  /** The records of the first WAL segment; the rest of its `walFileBytes` bytes is zeros. */
+  /** The records at the start of the first WAL segment. The segment is padded with zeros to `walFileBytes`. */
   wal: Buffer;
   walFileBytes: number;
-  /** The raft snapshot at the index of the last member's configuration change. */
+  /** The raft snapshot. Its index is that of the log entry that adds the final member. */
   snap: Buffer;
   snapName: string;
 }

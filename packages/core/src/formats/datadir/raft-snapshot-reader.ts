@@ -14,7 +14,7 @@ export interface RaftSnapshot {
   term: number;
   /** Ids of the voting members. */
   voters: bigint[];
-  /** Members named in the v2 store: etcd up to 3.5 boots with these. */
+  /** The members listed in the v2 store. etcd 3.5 and earlier read their membership from there at startup. */
   members: { id: bigint; peerUrls: string[] }[];
 }
 
