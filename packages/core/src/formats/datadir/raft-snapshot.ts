@@ -3,7 +3,7 @@ import { goJsonString, goJsonStrings } from './go-json.ts';
 import { memberIdHex, type Member, type Membership } from './membership.ts';
 import { ProtoWriter } from './proto-writer.ts';
 
-/** Slots of the event history in etcd's v2 store; empty ones are written as `null`. */
+/** The number of slots in the event history of etcd's v2 store. Empty slots are written as `null`. */
 const EVENT_SLOTS = 1000;
 const NO_EXPIRY = '"ExpireTime":"0001-01-01T00:00:00Z"';
 const STATISTICS = [
@@ -57,7 +57,10 @@ export function encodeConfState(membership: Membership): Buffer {
   return confState.varint(5, 0).finish();
 }
 
-/** Returns the v2 store as it is after the members were added one by one in the order of their ids (etcd server/etcdserver/api/v2store). */
+/**
+ * Returns the JSON of the v2 store that etcd would have after adding the members in the order of their ids (etcd
+ * server/etcdserver/api/v2store).
+ */
 function v2StoreJson(members: readonly Member[]): string {
   const count = members.length;
   const memberNodes: Record<string, string> = {};
@@ -85,8 +88,8 @@ function node(path: string, index: number, valueJson: string, childrenJson: stri
 }
 
 /**
- * Encodes the children of a v2 store node as JSON, sorted by name as Go sorts a map. That differs from the numeric order of member ids when
- * the ids have different lengths.
+ * Encodes the children of a v2 store node as JSON, sorted by name as Go sorts a map. For member ids of different lengths, this order
+ * differs from numeric order.
  */
 function children(byName: Record<string, string>): string {
   const names = Object.keys(byName).sort();

@@ -8,20 +8,20 @@ import { writeFileAtomic } from '../../base/atomic-file.ts';
  * `member/wal` and the data directory itself.
  */
 export const RECEIPT_NAME = 'etcd-ops-restored.json';
-/** Maximum size to read, because the file may come from any program. */
+/** The maximum size of a receipt file. A limit is needed because any program could have written the file. */
 const BYTES_MAX = 4 * 1024 * 1024;
 
 /** A file in a data directory that records which restore created the directory. */
 export interface Receipt {
-  /** The id of the request, so that another restore into the same directory does not mistake this result for its own. */
+  /** The id of the restore request. It prevents another restore into the same directory from mistaking this result for its own. */
   id: string;
   /** The restore's result as JSON. */
   result: Record<string, unknown>;
 }
 
 /**
- * Asks a restore to write its result to a receipt file in each data directory. If the process dies before it can report to a waiting
- * caller, the result can still be read from there.
+ * Asks a restore to write its result to a receipt file in each data directory. If the restoring process dies before it can reply, the
+ * caller can still read the result from that file.
  */
 export interface WantedReceipt<Report> {
   id: string;

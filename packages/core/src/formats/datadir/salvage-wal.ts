@@ -22,18 +22,18 @@ export interface LogEntry {
 export interface SalvagedWal {
   clusterId: bigint | undefined;
   /**
-   * Sequences ("runs") of consecutive entries, in ascending order. Within a run, no entry is missing, and no entry can have been replaced
-   * by an unreadable part of the log.
+   * Sequences ("runs") of consecutive log entries, in ascending order. A run has no missing entries. It also excludes any entry that an
+   * unreadable part of the log might have overwritten.
    */
   runs: LogEntry[][];
   /** The highest index that a record shows as committed. */
   commit: number;
   /**
-   * The commit index before the last batch of entries. Only the last batch can be incomplete after a power failure, because etcd syncs each
-   * batch before it writes the next.
+   * The commit index before the final batch of entries. etcd syncs each batch before it writes the next, so a power failure can leave only
+   * the final batch incomplete.
    */
   syncedCommit: number;
-  /** The log was written by a restore, so it begins with a database that was not empty. */
+  /** Whether a restore created this log. If so, the database was not empty when the log began. */
   isRestored: boolean;
   /**
    * Whether the last record is followed only by the zeros that etcd preallocates. If so, there is no sign that records were lost at the
@@ -46,11 +46,11 @@ interface WalRecord {
   type: number;
   crc: number;
   data: Buffer | undefined;
-  /** Size of its frame. */
+  /** The size of the record's frame in the WAL segment. */
   bytes: number;
 }
 
-/** Frames begin at multiples of this. */
+/** WAL frames begin at offsets that are multiples of this number. */
 const FRAME_ALIGNMENT = 8;
 const ZEROS = Buffer.alloc(64 * 1024);
 /** Every record begins with the tag of its type. */
@@ -60,8 +60,8 @@ const BOOTSTRAP_TERM = 1;
 
 /**
  * Recovers every record with a valid checksum from a damaged etcd WAL, including records after the damage. Each record's CRC continues from
- * the previous record's CRC. So the first record after the damage cannot be verified, but its stored CRC is used to verify the record after
- * it.
+ * the previous record's CRC, so the first record after the damage cannot be verified. Its stored CRC is still used to verify the next
+ * record.
  */
 export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
   const log = new RunBuilder();
@@ -117,7 +117,7 @@ export class EntryReader implements Disposable {
 /** Returns the record at an offset without checking its CRC, or undefined if the bytes are not a record. */
 function readRecord(source: ByteSource, offset: number): WalRecord | undefined {
   if (source.bytes - offset <= WAL_LENGTH_FIELD_BYTES) return undefined;
-  // Most offsets in a damaged part fail here, which is much cheaper than an exception.
+  // This quick check rejects most offsets in a damaged region. It is much cheaper than parsing and catching an exception.
   const head = source.read(offset, WAL_LENGTH_FIELD_BYTES + 1);
   if (head[WAL_LENGTH_FIELD_BYTES] !== TYPE_TAG || head.readUIntLE(4, 3) !== 0) return undefined;
   try {
@@ -131,7 +131,7 @@ function readRecord(source: ByteSource, offset: number): WalRecord | undefined {
   }
 }
 
-/** Returns the first possible start of a frame from `offset` on that is not zeros, or the size of the file. */
+/** Skips zeros from `offset` on. Returns the next offset at which a frame could start, or the size of the file if only zeros remain. */
 function skipZeros(source: ByteSource, offset: number): number {
   for (let at = offset; at < source.bytes; at += ZEROS.length) {
     const part = source.read(at, Math.min(ZEROS.length, source.bytes - at));
@@ -142,7 +142,10 @@ function skipZeros(source: ByteSource, offset: number): number {
   return source.bytes;
 }
 
-/** Assembles verified records by the rules of raft, under which the leader of a later term may replace uncommitted entries. */
+/**
+ * Assembles verified WAL records into sequences of log entries. It follows raft's rule that the leader of a later term may replace
+ * uncommitted entries.
+ */
 class RunBuilder {
   #runs: LogEntry[][] = [];
   #clusterId: bigint | undefined;

@@ -20,7 +20,7 @@ export interface WalSummary {
   clusterId: bigint;
   segments: number;
   bytes: number;
-  /** Entries are contiguous from this index on; undefined when there are none. */
+  /** The index from which the log entries are contiguous. It is undefined if the log has no entries. */
   entriesFrom: number | undefined;
   /** Index of the last entry; undefined when there is none. */
   lastIndex: number | undefined;
@@ -28,13 +28,13 @@ export interface WalSummary {
   lastTerm: number;
   hardState: { term: number; commit: number } | undefined;
   snapshots: WalSnapshotMark[];
-  /** An incomplete last record: etcd cuts it off at its next start. */
+  /** Set if the final record is incomplete. etcd truncates such a record at its next start. */
   torn: { path: string; offset: number; rule: string } | undefined;
 }
 
 /** An entry during the scan; `data` is a view that is valid during the call only. */
 export interface ScannedEntry {
-  /** 0 normal, otherwise a membership change. */
+  /** The entry type: 0 for a normal entry, and any other value for a membership change. */
   type: number;
   index: number;
   data: Buffer;
@@ -87,8 +87,8 @@ interface Frame {
 }
 
 /**
- * Returns the record at `offset` with its padding; undefined where the zeros begin.
- * @throws ProtoError when its length is impossible.
+ * Returns the record at `offset` with its padding, or undefined if the segment's preallocated zeros begin there.
+ * @throws ProtoError if the record's length is invalid.
  */
 export function readFrame(source: ByteSource, offset: number): Frame | undefined {
   if (source.bytes - offset < WAL_LENGTH_FIELD_BYTES) return undefined;

@@ -2,10 +2,10 @@ import { latin1 } from '../../base/key-text.ts';
 import { memberIdHex, memberJson, type Membership } from './membership.ts';
 import { RESTORED_TERM } from './raft-files.ts';
 
-/** The etcd release lines for which a directory can be written. Releases after 3.8 are assumed to read the format of 3.8. */
+/** The etcd minor versions for which a data directory can be written. Versions after 3.8 are assumed to read the format of 3.8. */
 export const ETCD_TARGETS = ['3.4', '3.5', '3.6', '3.7', '3.8'] as const;
 
-/** The etcd release line that will boot the directory. */
+/** The etcd minor version that will start from the restored data directory. */
 export type EtcdTarget = (typeof ETCD_TARGETS)[number];
 
 export interface BucketEntry {
@@ -54,8 +54,8 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
 }
 
 /**
- * Returns the etcd release line (major.minor) to restore for, given the etcd version that wrote the database. For a version newer than any
- * known line, it returns the latest known line.
+ * Returns the etcd minor version to restore for, given the etcd version that wrote the database. If that version is newer than all known
+ * versions, the latest known version is returned.
  */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
@@ -65,12 +65,13 @@ export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
 }
 
 function metaEntries(before: readonly BucketEntry[], membership: Membership, target: EtcdTarget): BucketEntry[] {
-  // Drop `storageVersion` for targets before 3.6, which do not know that key. Otherwise they would treat the file as prepared by a newer
-  // etcd.
+  // Drop `storageVersion` when restoring for etcd before 3.6. Those versions do not know the key, and would treat the file as prepared by a
+  // newer etcd.
   const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
   const kept = before
     .filter(({ key }) => !dropped.includes(latin1(key)))
-    // Lower `storageVersion` to the target's version. etcd 3.6 refuses to boot from a 3.7 file, although only this value differs.
+    // Lower `storageVersion` to the etcd version that will use the file. etcd 3.6 refuses to start from a 3.7 file, although only this
+    // value differs.
     .map((row) => (latin1(row.key) === 'storageVersion' ? notAbove(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
@@ -90,8 +91,8 @@ function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): Buc
 }
 
 /**
- * Lowers a stored version, such as `3.7.0`, to the target release line if it is newer than that line. Nothing is lowered if the target is
- * the latest line that etcd-ops knows.
+ * Lowers a stored version, such as `3.7.0`, so that it does not exceed the target etcd version. Nothing is lowered if the target is the
+ * latest version that etcd-ops knows.
  */
 function notAbove(target: EtcdTarget, { key, value }: BucketEntry): BucketEntry {
   const [major = 0, minor = 0] = Buffer.from(value).toString('latin1').split('.').map(Number);

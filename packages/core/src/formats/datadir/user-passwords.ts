@@ -6,22 +6,25 @@ import type { BucketSink, BucketSource } from './store-buckets.ts';
 /** The default of etcd's --bcrypt-cost. */
 const BCRYPT_COST = 10;
 /**
- * The highest bcrypt cost for which a password is compared with a hash. The limit is needed because each step doubles the time, and a hash
- * in a backup can have any cost up to 31.
+ * The highest bcrypt cost for which a password is compared with a hash. A hash in a backup can have any cost up to 31, and each increment
+ * doubles the time of the comparison.
  */
 const COMPARED_COST_MAX = 14;
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
 /** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
 const PASSWORD_FIELD = 2;
 
-/** `absent`: there is no such user, or it has no password. `unknown`: its hash is not bcrypt, or too costly to compare. */
+/**
+ * The result of comparing a password. `absent` means that the user does not exist or has no password. `unknown` means that the stored hash
+ * is not bcrypt, or is too costly to compare.
+ */
 export type PasswordMatch = 'same' | 'other' | 'absent' | 'unknown';
 
 export async function hashPassword(password: string): Promise<string> {
   return await (await import('bcryptjs')).hash(password, BCRYPT_COST);
 }
 
-/** Compares a password with that of an entry of the bucket `authUsers`. */
+/** Compares a password with the password hash in an entry of the bucket `authUsers`. */
 export async function matchPassword(user: Uint8Array | undefined, password: string): Promise<PasswordMatch> {
   const hash = user === undefined ? '' : hashOf(user);
   if (hash === '') {

@@ -5,7 +5,8 @@ import { readFrame } from './scan-wal.ts';
 import { WAL_RECORD_TYPES } from './wal-format.ts';
 
 /**
- * Reads the cluster and member ids from the second record of any WAL segment, given its first bytes. Returns undefined if they are damaged.
+ * Reads the cluster and member ids from the first bytes of a WAL segment. The ids are in the second record of every segment. Returns
+ * undefined if the bytes are damaged.
  */
 export function identityOfWal(head: Buffer): { clusterId: bigint; memberId: bigint } | undefined {
   const source = memorySource(head);
@@ -13,7 +14,7 @@ export function identityOfWal(head: Buffer): { clusterId: bigint; memberId: bigi
     const first = readFrame(source, 0);
     const second = first && readFrame(source, first.bytes);
     if (first === undefined || second === undefined) return undefined;
-    // A record has the protobuf fields {1: type, 2: crc, 3: data}. The first one carries the CRC of the earlier segments.
+    // A record has the protobuf fields {1: type, 2: crc, 3: data}. The first record of a segment carries the CRC of the earlier segments.
     const seed = new ProtoMessage(first.record, [1, 2, 3]).number(2) >>> 0;
     const record = new ProtoMessage(second.record, [1, 2, 3]);
     const data = record.optionalBytes(3);

@@ -34,7 +34,9 @@ export interface DecodedDelta {
 }
 
 export interface DecodeDeltaOptions {
-  /** Refuses (LIMIT_EXCEEDED) a delta with more decompressed row bytes than this; default 1 GiB. */
+  /**
+   * The maximum decompressed size of the delta's rows (puts and deletes), by default 1 GiB. A larger delta is rejected with LIMIT_EXCEEDED.
+   */
   rowBytesMax?: number;
   signal?: AbortSignal | undefined;
 }

@@ -66,8 +66,8 @@ export function encodeBlock(
 }
 
 /**
- * Decodes the block header at the start of `bytes`; `offset` is where it lies in the object.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
+ * Decodes the block header at the start of `bytes`. `offset` is the position of the block in the delta.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   if (bytes.length < BLOCK_HEADER_BYTES) throw damagedDelta(offset, 'the object ends inside a block header');
@@ -102,8 +102,8 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
 }
 
 /**
- * Checks the block at the start of `bytes` by its CRCs, and its padding. Does not decompress it.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
+ * Checks the CRCs and the padding of the block at the start of `bytes`, without decompressing it.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function checkStoredBlock(
   bytes: Buffer,

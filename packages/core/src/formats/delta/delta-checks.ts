@@ -80,7 +80,7 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
   return locations;
 }
 
-/** Decodes one rows block that must be the one the index describes; `bytes` begins with it. */
+/** Decodes a block of rows (puts and deletes) at the start of `bytes`, and checks that it matches its entry in the delta's index. */
 export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, options: { crc?: boolean } = {}): RowBlock {
   const { header, plain } = decodeBlock(bytes, location.offset, 'rows', options);
   if (
@@ -105,7 +105,7 @@ export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, opti
   return block;
 }
 
-/** Checks the rows as a whole against the footer. */
+/** Checks that the totals of all rows (puts and deletes) match the values in the delta's footer. */
 export function assertTotals(sequence: RowSequence, rowBytes: number, footer: DeltaFooter): void {
   const same =
     sequence.firstRevision === footer.firstRevision &&

@@ -5,7 +5,10 @@ import type { Revision } from '../rows/revision.ts';
 
 type RevisionSpan = Record<'from' | 'to', Revision>;
 
-/** Hashes the rows (puts and deletes) of one revision in a delta, as footers and manifests record it. */
+/**
+ * Computes the digest of one revision's rows (puts and deletes) in a delta. Delta footers and snapshot manifests record this kind of
+ * digest.
+ */
 export async function digestOfRevisionIn(
   reader: DeltaReader,
   revision: Revision,
@@ -46,7 +49,7 @@ export async function digestOfSpan(
   return bytes.digest('hex') + borders.digest('hex');
 }
 
-/** Returns the first revision of a span for which two deltas have different rows; undefined if there is none. */
+/** Returns the first revision in a range at which two deltas have different changes, or undefined if they agree. */
 export async function firstDifference(
   one: DeltaReader,
   other: DeltaReader,

@@ -39,7 +39,7 @@ export interface FinishedDelta {
   readonly contentSha256: string;
 }
 
-/** Receives the bytes of the object in order; they are not changed afterwards. */
+/** Receives the bytes of a delta in order. The encoder does not modify a buffer after passing it on. */
 export type DeltaSink = (part: Buffer) => void;
 
 /**
@@ -73,7 +73,7 @@ export class DeltaEncoder {
     this.#identity = { codec: 'none', compressionLevel: LEVEL_DEFAULT, ...identity };
   }
 
-  /** Current size of the object; an upper bound when it is compressed. */
+  /** The current size of the delta. With compression, this is only an upper bound. */
   get byteLength(): number {
     const pending = this.#batcher.pendingBytes;
     const blocks = this.#index.length + (pending === 0 ? 0 : 1);
@@ -90,9 +90,9 @@ export class DeltaEncoder {
   }
 
   /**
-   * Adds rows [fromRow, toRow); they are copied. They MUST follow the last ones: the next row of the same revision, or the first row of the
-   * next revision.
-   * @throws EtcdOpsError DELTA_DAMAGED when they do not; the encoder is then unusable.
+   * Copies the rows (puts and deletes) [fromRow, toRow) into the delta. They MUST directly follow the rows added before, either continuing
+   * the same revision or starting the next revision.
+   * @throws EtcdOpsError DELTA_DAMAGED if they do not. The encoder is then unusable.
    */
   addRows(block: RowBlock, fromRow = 0, toRow = block.rowCount): void {
     assert(!this.#finished, 'the delta is finished');
@@ -110,8 +110,9 @@ export class DeltaEncoder {
   }
 
   /**
-   * Records that `revision` and all earlier ones had been seen at `observedMs`. The times in a delta never decrease, so if the clock was
-   * set back, the latest time recorded so far replaces `observedMs`. If one revision gets several times, the first one applies.
+   * Records that `revision` and all earlier revisions had been seen at `observedMs`. The times in a delta never decrease, so if the clock
+   * was set back, the latest time recorded so far is used instead. If a revision is given several times, the time from the first call
+   * applies.
    */
   addTime(revision: number, observedMs: number): void {
     assert(Number.isSafeInteger(observedMs) && observedMs > 0, 'an observed time is milliseconds since the epoch');
@@ -121,8 +122,8 @@ export class DeltaEncoder {
   }
 
   /**
-   * Completes the delta. It must have at least one row, and no time outside the rows' revisions. `contentSha256` does not depend on the
-   * codec. `bytes` is empty if a sink has received the bytes.
+   * Completes the delta. It must contain at least one change, and every recorded time must refer to a revision within the delta.
+   * `contentSha256` does not depend on the codec. `bytes` is empty if a sink has received the bytes.
    */
   finish(): FinishedDelta {
     const { firstRevision, lastRevision } = this.#sequence;

@@ -36,7 +36,7 @@ export interface DeltaFooter extends DeltaFacts {
 }
 
 const CRC_OFFSET = DELTA_FOOTER_BYTES - 4;
-/** Positions of (offset u64, length u32) of each block that the footer points to. */
+/** The positions in the footer of the offset (u64) and the length (u32) of each block that the footer points to. */
 const SPANS = { leases: [16, 40], times: [24, 44], index: [32, 48] } as const;
 
 export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
@@ -189,7 +189,7 @@ function assertTiles(footer: DeltaFooter, base: number): void {
   }
 }
 
-/** Returns the end of the last rows block: the start of the first block after them. */
+/** Returns the offset at which the blocks of rows (puts and deletes) end, and the delta's other blocks begin. */
 export function rowsEnd(footer: DeltaFooter): number {
   return (footer.leases ?? footer.times ?? footer.index).offset;
 }

@@ -13,14 +13,16 @@ export const DELTA_SHA256_BYTES = 32;
 /** The size of the footer and the SHA-256, which a reader requests first. */
 export const DELTA_TAIL_BYTES = DELTA_FOOTER_BYTES + DELTA_SHA256_BYTES;
 export const BLOCK_HEADER_BYTES = 48;
-/** Every block begins at a multiple of this, so that numbers of an uncompressed block can be read in place. */
+/**
+ * Every block begins at an offset that is a multiple of this number. The numbers in an uncompressed block can therefore be read in place.
+ */
 export const BLOCK_ALIGNMENT_BYTES = 8;
 export const INDEX_ENTRY_BYTES = 32;
 export const TIME_ENTRY_BYTES = 16;
 
 /** The target size of a rows block. A block ends before the row that would exceed it, and a single larger row gets its own block. */
 export const ROWS_BLOCK_BYTES_TARGET = 256 * 1024;
-/** Maximum length of a block, stored or plain. */
+/** The maximum length of a block, whether compressed or not. */
 export const DELTA_BLOCK_BYTES_MAX = 2 ** 30;
 /** The maximum length of a delta, because the encoder and `decodeDelta` hold a whole delta in memory. DeltaReader has the same limit. */
 export const DELTA_BYTES_MAX = 2 ** 31 - 1;
@@ -63,7 +65,7 @@ export interface DeltaFacts {
   rowCount: number;
   /** Bytes of all row blocks before compression. */
   rowBytes: number;
-  /** Milliseconds since the epoch; 0 when no time is known (rows that were read out of a file). */
+  /** Milliseconds since the epoch. It is 0 if the time is unknown, as for changes that were read from a file. */
   firstObservedMs: number;
   lastObservedMs: number;
   /** RevisionDigest of the rows of `lastRevision`, hex. */
@@ -71,11 +73,11 @@ export interface DeltaFacts {
   lastRevisionRows: number;
   /** Size of the whole object. */
   bytes: number;
-  /** The object's own last 32 bytes, hex: SHA-256 of everything before them. */
+  /** The SHA-256 that is stored in the delta's last 32 bytes, in hex. It covers all preceding bytes. */
   sha256: string;
 }
 
-/** A known time: `revision` and all before it had been seen at `observedMs`. */
+/** Records that `revision` and all earlier revisions had been seen by the time `observedMs`. */
 export interface ObservedTime {
   revision: number;
   observedMs: number;
@@ -120,7 +122,7 @@ export function writeSafeUint64(bytes: Buffer, value: number, offset: number): v
   bytes.writeUInt32LE(Math.floor(value / 0x1_0000_0000), offset + 4);
 }
 
-/** @throws EtcdOpsError DELTA_DAMAGED when a reserved byte is set: version 1 has no meaning for it. */
+/** @throws EtcdOpsError DELTA_DAMAGED if a reserved byte is not zero. Version 1 of the format assigns no meaning to reserved bytes. */
 export function assertZero(bytes: Buffer, from: number, to: number, base: number): void {
   for (let offset = from; offset < to; offset++) {
     if (bytes[offset] !== 0) throw damagedDelta(base + offset, 'a reserved byte is not zero');

@@ -30,21 +30,21 @@ import {
 } from './delta-format.ts';
 import { RowSequence } from './row-sequence.ts';
 
-/** Where a delta is read from. `read` returns exactly the bytes asked for, which always lie inside of the object. */
+/** The source from which a delta is read. `read` must return exactly the requested bytes. Requests never go beyond the end of the delta. */
 export interface DeltaSource {
   /** Size of the object. */
   bytes: number;
   read(offset: number, length: number): Promise<Buffer>;
   /** Enables prefetching, in reads of about this size. By default, larger reads are made on demand. */
   readAheadBytes?: number;
-  /** How many such parts are read at a time; default: 1. */
+  /** The number of prefetching reads that may run at once. The default is 1. */
   readsAhead?: number;
   /** Called with a buffer from `read` once its rows have been consumed, so that the source can reuse it. */
   release?: ((bytes: Buffer) => void) | undefined;
 }
 
 export interface RowBlockRange {
-  /** Lowest and highest main revision wanted; without them, all. */
+  /** The lowest and highest revision to read. By default, all revisions are read. */
   fromRevision?: number;
   toRevision?: number;
   /** Whether the CRC of each block is checked; default true. See `decodeBlock`. */
@@ -119,7 +119,7 @@ export class DeltaReader {
     yield* this.blocksAt(wanted, range);
   }
 
-  /** The blocks at these locations of `index`, which must ascend. */
+  /** Yields the blocks at the given locations. The locations come from `index`, and must be in ascending order. */
   async *blocksAt(
     locations: readonly RowsBlockLocation[],
     { crc = true, isTransient = false, signal }: Pick<RowBlockRange, 'crc' | 'isTransient' | 'signal'> = {},
@@ -134,7 +134,8 @@ export class DeltaReader {
   }
 
   /**
-   * Verifies the CRCs of the parts that `leases` and `rowBlocks` do not read for this range, which are the other rows and the times.
+   * Verifies the CRCs of the parts of the delta that `leases` and `rowBlocks` skip for this revision range. Those are the changes outside
+   * the range, and the times.
    * @throws EtcdOpsError DELTA_DAMAGED
    */
   async checkUnread({ fromRevision = 0, toRevision = Infinity, signal }: RowBlockRange): Promise<void> {
@@ -175,7 +176,7 @@ export class DeltaReader {
   }
 }
 
-/** A delta that is in memory, or a part of one, as a source. */
+/** Wraps a buffer that holds a delta, or part of a delta, as a `DeltaSource`. */
 export function bufferDeltaSource(bytes: Buffer): DeltaSource {
   return { bytes: bytes.length, read: async (offset, length) => bytes.subarray(offset, offset + length) };
 }
@@ -199,7 +200,7 @@ function blockEnd(location: RowsBlockLocation): number {
   return location.offset + BLOCK_HEADER_BYTES + location.storedBytes + paddingAt(location.storedBytes);
 }
 
-/** Yields the stored bytes of blocks. When it has ended, in any way, no read is in flight. */
+/** Yields the stored bytes of blocks. No read is left running after the generator ends, even if it ends early or fails. */
 async function* readBlocks(
   source: DeltaSource,
   locations: readonly RowsBlockLocation[],
@@ -237,7 +238,7 @@ async function* readBlocks(
   }
 }
 
-/** Splits neighbouring blocks into runs of at most `bytesMax`; a larger block is a run of its own. */
+/** Groups adjacent blocks into batches of at most `bytesMax` bytes. A larger block forms its own batch. */
 function* runsOf(locations: readonly RowsBlockLocation[], bytesMax: number): Generator<RowsBlockLocation[]> {
   let run: RowsBlockLocation[] = [];
   for (const location of locations) {

@@ -11,8 +11,8 @@ export interface RowBatch {
 }
 
 /**
- * Splits a sequence of rows into blocks of about 256 KiB. The block boundaries depend only on the rows, and not on how they were batched,
- * so two uploaders write the same bytes even if they received the rows in different NATS messages.
+ * Splits a sequence of rows (puts and deletes) into blocks of about 256 KiB. The block boundaries depend only on the rows themselves. Two
+ * uploaders therefore write the same bytes, even if the rows were divided differently among NATS messages.
  */
 export class RowBatcher {
   readonly #entries = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);
@@ -69,7 +69,9 @@ export class RowBatcher {
     this.#data = Buffer.allocUnsafeSlow(bytes);
   }
 
-  /** The end of the rows from `row` on that still fit into the current block; an empty block takes at least one. */
+  /**
+   * Returns the index of the first row, from `row` on, that does not fit into the current block. An empty block accepts at least one row.
+   */
   #fittingRows(block: RowBlock, row: number, toRow: number): number {
     const room = ROWS_BLOCK_BYTES_TARGET - this.#plainBytes;
     const start = block.offsets[row]!;

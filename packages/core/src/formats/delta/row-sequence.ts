@@ -10,11 +10,11 @@ export class RowSequence {
   #digest: RevisionDigest | undefined;
   #sub = 0;
   firstRevision: Revision = 0;
-  /** 0 before the first row. */
+  /** The revision of the most recently added row, or 0 if none has been added. */
   lastRevision: Revision = 0;
   rowCount = 0;
 
-  /** `errorFor` creates the error for a broken rule. */
+  /** `errorFor` creates the error to throw when a check fails. */
   constructor(errorFor: (rule: string) => Error) {
     this.#errorFor = errorFor;
   }
@@ -50,7 +50,7 @@ export class RowSequence {
     this.rowCount += toRow - fromRow;
   }
 
-  /** RevisionDigest of the rows of `lastRevision`; ends the sequence. */
+  /** Ends the sequence, and returns the RevisionDigest of the rows of `lastRevision`. */
   finishDigest(): string {
     return this.#digest?.hex() ?? '';
   }

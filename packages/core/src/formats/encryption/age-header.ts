@@ -8,7 +8,7 @@ import type { Recipients } from './recipients.ts';
 /** First bytes of every age file. */
 export const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n', 'latin1');
 export const AGE_ARMOR_MAGIC = Buffer.from('-----BEGIN AGE ENCRYPTED FILE-----', 'latin1');
-/** Maximum header size; 20 post-quantum recipients need less. */
+/** The maximum size of an age header. It is enough for 20 post-quantum recipients. */
 export const AGE_HEADER_BYTES_MAX = 64 * 1024;
 /**
  * The name of our own header stanza. It holds metadata that is readable without a key (the "clear facts"), such as the recipients. age
@@ -55,8 +55,8 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
 }
 
 /**
- * Returns the length of the header at the start of `bytes`; undefined when it continues beyond them.
- * @throws EtcdOpsError OBJECT_DAMAGED when there is no header, or it exceeds the maximum size.
+ * Returns the length of the age header at the start of `bytes`, or undefined if `bytes` holds only part of the header.
+ * @throws EtcdOpsError OBJECT_DAMAGED if there is no header, or if it exceeds the maximum size.
  */
 export function ageHeaderBytes(bytes: Buffer): number | undefined {
   const begin = bytes.subarray(0, AGE_MAGIC.length);
@@ -101,8 +101,9 @@ export interface OpenedHeader {
 }
 
 /**
- * Unwraps the file key of a header.
- * @throws EtcdOpsError IDENTITY_MISSING naming the object and its recipients when no available identity fits, OBJECT_DAMAGED.
+ * Decrypts the file key in an age header.
+ * @throws EtcdOpsError IDENTITY_MISSING if no available private key matches. That error names the object and its recipients. OBJECT_DAMAGED
+ * if the header is damaged.
  */
 export async function openAgeHeader(
   name: string,

@@ -39,7 +39,7 @@ export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts |
 }
 
 /**
- * Checks that an available identity opens an encrypted object, using only its header.
+ * Checks that one of the available private keys can decrypt an object. Only the object's header is read.
  * @throws EtcdOpsError IDENTITY_MISSING naming the object, OBJECT_DAMAGED, and errors of the source.
  */
 export async function assertOpens(name: string, source: ByteSource, identities: Identities | undefined): Promise<void> {
@@ -67,7 +67,7 @@ export async function openAgeSource(
   const bytes = plainBytesOf(source.bytes - payloadAt);
   const payload = new AgePayload(fileKey, head.subarray(headerBytes, payloadAt));
   const lastChunk = Math.max(0, Math.ceil(bytes / AGE_CHUNK_BYTES) - 1);
-  // An empty payload is never read, so its tag is checked now.
+  // No caller will read from an empty payload, so check its authentication tag here.
   if (bytes === 0) payload.open(await readExactly(source, payloadAt, AGE_TAG_BYTES), 0, true);
   return {
     bytes,

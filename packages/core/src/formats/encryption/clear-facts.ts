@@ -11,7 +11,10 @@ import { lazily } from '../../base/lazily.ts';
  */
 const sealedField = lazily(() => z.string().regex(SEALED_DIGEST));
 
-/** The unencrypted metadata of a delta. It has only what a daemon without the private key needs to resume after that delta. */
+/**
+ * The unencrypted metadata of a delta. It contains only what a daemon needs to resume capturing after that delta without having the private
+ * key.
+ */
 const deltaFactsSchema = lazily(() =>
   z.object({
     clusterId: idField(),
@@ -35,7 +38,8 @@ const deltaFactsSchema = lazily(() =>
 
 /**
  * The unencrypted metadata of an encrypted object. It is stored in the age header as a custom stanza, which every age implementation
- * ignores. With the key, the header's MAC authenticates it. Without the key, its own checksum reveals damage.
+ * ignores. A reader with the private key can authenticate the metadata through the header's MAC. Other readers can still detect damage
+ * through the metadata's own checksum.
  */
 export const clearFactsSchema = lazily(() =>
   z.object({

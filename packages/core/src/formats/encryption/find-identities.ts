@@ -17,8 +17,8 @@ const IDENTITY = /AGESECRETKEY(PQ)?1((?:(?!AGESECRETKEY)[A-Z\d]){1,58})/g;
 const LOOK_ALIKES: Readonly<Record<string, string>> = { O: '0', I: 'L', 1: 'L', B: '8' };
 
 /**
- * Finds the private keys in any text. A key in a comment may have been commented out on purpose, so it is used only if there is no other
- * key. Such keys are not ignored completely, because a key file that has lost its line breaks is one long comment.
+ * Finds the private keys in a text. A key inside a comment may have been disabled on purpose, so it is used only if there is no other key.
+ * Comments cannot be ignored completely, because a key file that has lost its line breaks is one long comment.
  */
 export function findIdentities(text: string): FoundIdentity[] {
   const lines = text.split('\n').map((line) => ordinaryWidth(line).replaceAll(FILLER, '').toUpperCase());

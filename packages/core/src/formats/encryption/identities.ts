@@ -11,16 +11,16 @@ import { fingerprintOf, isHybrid } from './recipients.ts';
 const IDENTITIES_MAX = 100;
 /** The maximum number of cached file keys, which is more than the number of deltas in a merged chain. */
 const FILE_KEYS_MAX = 256;
-/** Begins the line in which a key file lists its confirmed recipients. */
+/** The prefix of the line in which a key file lists its confirmed recipients, the public keys that new backups may be encrypted to. */
 export const CONFIRMED_COMMENT = '# confirmed recipients:';
 const CONFIRMED_LINE = new RegExp(`${CONFIRMED_COMMENT}(?:\\s+age1\\w+)+`, 'g');
 
-/** Result of unwrapping a header: the file key, or that none of the identities fits. */
+/** The result of decrypting an age header. It holds the file key, or reports that no private key matches. */
 export type Unwrapped = { fileKey: Uint8Array } | 'no-identity';
 
 /**
- * Private keys that open encrypted objects. They are held in private fields, and are neither printed nor serialised. Any number may be
- * given, so that old keys still open old objects.
+ * The private keys that decrypt backups. They are held in private fields, and are neither printed nor serialised. Several keys may be
+ * given, so that old backups stay readable after a key rotation.
  */
 export class Identities {
   /** The matching public keys, and their fingerprints. */
@@ -47,7 +47,7 @@ export class Identities {
     this.fingerprints = recipients.map(fingerprintOf);
   }
 
-  /** Generates a new identity. It is post-quantum if the recipients in `beside` are. */
+  /** Generates a new private key. If the public keys in `beside` are post-quantum, the new key is post-quantum too. */
   static async generate({ beside = [] }: { beside?: readonly string[] } = {}): Promise<Identities> {
     const age = await import('age-encryption');
     const secret = await (beside.some(isHybrid) ? age.generateHybridIdentity() : age.generateX25519Identity());
@@ -120,7 +120,10 @@ export class Identities {
     return new Identities(this.#secrets, this.recipients, recipients);
   }
 
-  /** Returns an HMAC-SHA-256 (RFC 2104) of the text for each identity, under a key that HKDF (RFC 5869) derives for this purpose. */
+  /**
+   * Returns one HMAC-SHA-256 (RFC 2104) of the text for each private key. The HMAC key is derived from the private key and `purpose` with
+   * HKDF (RFC 5869).
+   */
   macs(purpose: string, text: string): string[] {
     return this.#secrets.map((secret) =>
       createHmac('sha256', Buffer.from(hkdfSync('sha256', secret, '', purpose, 32)))
@@ -145,8 +148,8 @@ export class Identities {
   }
 
   /**
-   * Finds out why decryption failed: either no private key matches, or the header is damaged. It has to try again, because the library
-   * distinguishes the two cases only in its message text.
+   * Finds out why decryption failed: either no private key matches, or the header is damaged. The library distinguishes these cases only in
+   * its message text, so this method repeats the decryption to tell them apart.
    */
   async #whyNot(header: Uint8Array): Promise<Unwrapped> {
     const decrypter = await this.#newDecrypter();
@@ -205,8 +208,8 @@ function placeOf(name: string, line: number): LocalizedText {
 }
 
 /**
- * Throws the error for a key file that has no private key. The error says what the file contains instead, based on its first line that is
- * not a comment.
+ * Throws the error for a key file that has no private key. The error says what the file contains instead, judging by the file's first
+ * non-comment line.
  */
 function refuseKeyless(name: string, whole: string): never {
   const lines = whole.split('\n').map(plainValue);

@@ -23,9 +23,9 @@ export interface KeyText {
 const answers = new Map<string, Promise<KeyText>>();
 
 /**
- * Runs the program of `--identity-command` without a shell, and returns the identities that it prints. After one success it is not run
- * again. After a failure, the next call runs it again.
- * @throws EtcdOpsError IDENTITY_COMMAND_FAILED when it fails or hangs; CONFIG_INVALID when it cannot be started, or prints no identity.
+ * Runs the program of `--identity-command` without a shell, and returns the private keys that it prints. A successful result is cached.
+ * After a failure, the next call runs the program again.
+ * @throws EtcdOpsError IDENTITY_COMMAND_FAILED if it fails or hangs; CONFIG_INVALID if it cannot be started, or prints no private key.
  */
 export async function identitiesOfCommand(
   command: string,
