@@ -1,9 +1,9 @@
 import { randomBytes, scrypt, scryptSync, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 
-/** scrypt cost: 8 MiB and some 20 ms per guess; r and p are fixed. */
+/** The base-2 logarithm of scrypt's cost parameter N. One guess takes 8 MiB and about 20 ms. The parameters r and p are fixed. */
 const COST_LOG2 = 13;
-/** Maximum cost that a reader accepts for one comparison: 128 MiB. */
+/** The highest scrypt cost that a reader accepts. One comparison at this cost takes 128 MiB. */
 const COST_LOG2_MAX = 17;
 const SALT_BYTES = 16;
 const SEALED_BYTES = 32;
@@ -31,7 +31,10 @@ export async function sealDigest(digest: string): Promise<string> {
   return `scrypt:${COST_LOG2}:${salt.toString('hex')}:${sealed.toString('hex')}`;
 }
 
-/** Returns whether a recorded digest, plain or sealed, matches `found` (plain). Takes some 20 ms for a sealed one. */
+/**
+ * Returns whether a recorded digest matches the plain digest `found`. The recorded digest may be sealed (hashed again with scrypt), and the
+ * comparison then takes about 20 ms.
+ */
 export function digestFits(recorded: string, found: string): boolean {
   const [, costLog2, salt, sealed] = SEALED_DIGEST.exec(recorded) ?? [];
   if (costLog2 === undefined || salt === undefined || sealed === undefined) return recorded === found;

@@ -68,7 +68,10 @@ export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec }
   }
 }
 
-/** Returns 8 hex digits that distinguish the names of objects with the same revision and time. They do not depend on the codec. */
+/**
+ * Returns a tag of 8 hex digits for the object's name. It distinguishes objects that have the same revision and time, and does not depend
+ * on the codec.
+ */
 export function leaseObjectTag(object: LeaseObject): string {
   const facts = encodeHeader(object, 'none');
   return createHash('sha256').update(facts).update(encodeLeaseRecords(object.records)).digest('hex').slice(0, 8);

@@ -32,7 +32,10 @@ export async function copyOtherBuckets(
   }
 }
 
-/** Copies a bucket entry by entry: inline when bbolt would store it inline, otherwise as a separate tree. Memory is bounded. */
+/**
+ * Copies a bucket entry by entry, with bounded memory. The copy is stored inline if bbolt would store it inline, and otherwise as a
+ * separate tree.
+ */
 async function copyBucket(source: BoltFile, writer: BoltWriter, name: string, progress: PhaseProgress): Promise<void> {
   const small = smallBucket(source, name);
   if (small !== undefined) return writer.replaceBucket(name, small);
@@ -57,7 +60,7 @@ function writeCompactedMeta(source: BoltFile, writer: BoltWriter, revision: Revi
   );
 }
 
-/** All entries of a bucket that bbolt would store inline; undefined when it is larger. */
+/** Returns all entries of a bucket that is small enough for bbolt to store inline. Returns undefined for a larger bucket. */
 function smallBucket(source: BoltFile, name: string): Entry[] | undefined {
   return entriesOf(source, name, source.pageSize / 4);
 }

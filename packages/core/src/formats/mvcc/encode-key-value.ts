@@ -7,7 +7,7 @@ const MOD_REVISION = 0x18;
 const VERSION = 0x20;
 const VALUE = 0x2a;
 const LEASE = 0x30;
-/** Six tags, and six numbers of at most ten bytes. */
+/** The maximum overhead of an encoded KeyValue: six field tags, and six varints of at most ten bytes each. */
 const OVERHEAD_BYTES_MAX = 66;
 
 /**

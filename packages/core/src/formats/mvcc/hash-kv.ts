@@ -10,7 +10,7 @@ import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
 import { findSupersededRows, type RevisionRange, type SupersededRows } from './superseded-rows.ts';
 
 export interface HashKVOptions {
-  /** The newest revision to include; 0 or undefined: the file's current one. */
+  /** The newest revision to include. If it is 0 or undefined, the file's current revision is used. */
   revision?: Revision | undefined;
   /** Computes the hash as if etcd had been compacted at this revision, or never for -1. The default is the file's own compact revision. */
   compactRevision?: Revision | undefined;

@@ -6,7 +6,7 @@ export interface KeyValue {
   key: Uint8Array;
   createRevision: Revision;
   modRevision: Revision;
-  /** 1 for a key's first value since it was created. */
+  /** The key's version, which is 1 when the key is created. */
   version: number;
   value: Uint8Array;
   /** The lease id, or 0n for none. It is signed, as in etcd. */
@@ -54,7 +54,7 @@ export function scanKeyValue(bytes: Uint8Array): KeyValue {
   return result;
 }
 
-/** The part of protobuf that etcd's small messages need. Every length is checked against the available bytes. */
+/** A minimal protobuf reader for etcd's small messages. Every length is checked against the available bytes. */
 export class ProtoScanner {
   /** Field number and wire type of the current field. */
   tag = 0;

@@ -15,7 +15,7 @@ export interface LeaseRecord {
   id: bigint;
   /** The granted TTL in seconds; 0 when unknown or gone. */
   grantedTtlSeconds: number;
-  /** The revision in the header of etcd's response. */
+  /** The revision that etcd reported in its response when the TTL was read. */
   askedAtRevision: number;
   source: LeaseSource;
 }

@@ -8,7 +8,9 @@ export const LEASE_BUCKET = 'lease';
 export interface StoredLease {
   /** The granted TTL. */
   ttlSeconds: number;
-  /** Remaining time at the last checkpoint; 0 without one, and then etcd counts from the full TTL. */
+  /**
+   * The lease's remaining time at its last checkpoint. It is 0 if the lease has no checkpoint, and etcd then counts down from the full TTL.
+   */
   remainingTtlSeconds: number;
 }
 
@@ -32,7 +34,10 @@ export function readLeases(file: BoltFile): Map<bigint, StoredLease> {
   return leases;
 }
 
-/** An entry of the bucket `lease`, as etcd writes it at a grant, or with the remaining time at a checkpoint. */
+/**
+ * Encodes an entry of the bucket `lease`, as etcd writes it when it grants a lease. An entry written at a checkpoint also includes the
+ * remaining time.
+ */
 export function encodeLeaseRow(
   id: bigint,
   ttlSeconds: number,

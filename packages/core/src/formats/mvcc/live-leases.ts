@@ -19,7 +19,7 @@ export async function leasesOfLiveKeys(
 ): Promise<Set<bigint>> {
   const yielder = new Yielder({ signal: options.signal });
   yielder.throwIfCancelled();
-  // The table holds only 32-bit values, so it maps each key to an index into `leases`. `numbers` is the reverse of that list.
+  // The table holds only 32-bit values, so it maps each key to an index into `leases`. `numbers` maps each lease id back to its index.
   const leases: bigint[] = [0n];
   const numbers = new Map<bigint, number>([[0n, NO_LEASE]]);
   const leaseNumbers = new KeyTable();

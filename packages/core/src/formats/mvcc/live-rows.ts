@@ -38,7 +38,7 @@ export interface KeySpan {
 export class LiveRows {
   /** Number of live keys. */
   size = 0;
-  /** Sum of the sizes of their rows. */
+  /** The total size of the rows (newest versions) of all live keys. */
   bytes = 0;
   #slots = new Uint32Array(FIRST_SLOTS * SLOT_WORDS);
   readonly #hash = new KeyHash();
@@ -86,7 +86,7 @@ export class LiveRows {
     return positions.sort();
   }
 
-  /** Returns the slot of the key, or the free one where it would be. */
+  /** Returns the hash table slot of the key. If the key is absent, returns the free slot where it would be inserted. */
   #find(buffer: Uint8Array, key: KeySpan): number {
     this.#hash.update(buffer, key.start, key.end);
     const hash = this.#hash.low;
@@ -109,7 +109,7 @@ export class LiveRows {
     return true;
   }
 
-  /** Adds the key that `#find` just missed; returns its slot. */
+  /** Inserts a key that the preceding call of `#find` did not find, and returns its slot. */
   #insert(buffer: Uint8Array, key: KeySpan, freeSlot: number): number {
     let slot = freeSlot;
     // At most four fifths of the slots are used.

@@ -31,7 +31,7 @@ export function isTombstoneRow(leaf: LeafView, entry: number): boolean {
   return leaf.keyLength(entry) === TOMBSTONE_KEY_BYTES;
 }
 
-/** Checks the order within a leaf; the scan checks the order between leaves. */
+/** Checks that the keys within a leaf page are in order. The order between leaves is checked by the scan. */
 export function requireRowsInOrder(leaf: LeafView): void {
   const { buffer } = leaf;
   let previous = 0;

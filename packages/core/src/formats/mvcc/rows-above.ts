@@ -10,7 +10,7 @@ const BLOCK_BYTES_DEFAULT = 256 * 1024;
 export interface RowsAboveOptions {
   /** The last revision to return; default: all. */
   upTo?: Revision | undefined;
-  /** A block ends with the row that reaches this size; default 256 KiB. */
+  /** The target size of a block, by default 256 KiB. A block ends as soon as it has reached this size. */
   blockBytes?: number | undefined;
   /** Filters the rows. It receives the stored KeyValue at [start, end). By default, all rows are returned. */
   isWanted?: ((bytes: Buffer, start: number, end: number) => boolean) | undefined;

@@ -20,7 +20,10 @@ export interface StoreRevisions {
   lastRow: Revision;
   /** Revision of the last requested compaction; -1: never. */
   scheduledCompact: Revision;
-  /** Revision of the last finished compaction; -1: never. etcd resumes a scheduled one at boot. */
+  /**
+   * The revision of the last finished compaction, or -1 if there was none. At startup, etcd resumes a compaction that was requested but not
+   * finished.
+   */
   finishedCompact: Revision;
   /** Rows at or below this revision may be missing. -1: never compacted. */
   compactRevision: Revision;
@@ -31,9 +34,9 @@ export interface StoreRevisions {
 /** The metadata of an etcd database file, which is read from a handful of pages. */
 export interface StoreInfo extends StoreRevisions {
   consistentIndex: bigint;
-  /** etcd 3.5 and newer. */
+  /** The raft term. Only etcd 3.5 and newer store it. */
   term: bigint | undefined;
-  /** etcd 3.6 and newer. */
+  /** The version of the storage format. Only etcd 3.6 and newer store it. */
   storageVersion: string | undefined;
   clusterVersion: string | undefined;
   /** The hash of the current revision's rows. It is null if that revision is compacted or has no rows. */

@@ -60,9 +60,9 @@ export async function findSupersededRows(
 }
 
 /**
- * Marks the superseded rows in one pass over the rows up to `revision`. For each key with rows at or below `compactRevision`, a table holds
- * the newest of those rows. Any later row or tombstone of the key marks that row. It needs 12 to 40 bytes for each such key, and one bit
- * per row.
+ * Marks the superseded rows (outdated key versions) in one pass over the rows up to `revision`. A table remembers each key's newest row at
+ * or below `compactRevision`. When a later put or delete of that key is found, the remembered row is marked. The function needs 12 to 40
+ * bytes for each key in the table, and one bit per row.
  */
 export async function markSupersededRows(
   bucket: Bucket,
@@ -93,7 +93,8 @@ export async function markSupersededRows(
 }
 
 /**
- * Returns whether a key that was first written after the compact revision still exists. It is called only if none of the older keys exists.
+ * Returns whether any key that was first written after the compact revision still exists. It is called only if all keys from before that
+ * revision have been deleted.
  */
 async function anyAliveAbove(bucket: Bucket, range: RevisionRange, yielder: Yielder): Promise<boolean> {
   const states = new KeyTable();

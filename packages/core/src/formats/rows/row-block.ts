@@ -15,8 +15,8 @@ import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, writeRevisionKey, ty
 export const ROW_BLOCK_COUNT_BYTES = 4;
 export const ROW_ENTRY_BYTES = 4;
 /**
- * The largest valid value. Any larger length means that the block is damaged. etcd limits a value by its request size, and bbolt to 2^31 -
- * 2 bytes.
+ * The maximum length of a value. A larger length means that the block is damaged. In etcd, the request size limits a value, and bbolt
+ * limits it to 2^31 - 2 bytes.
  */
 const ROW_VALUE_BYTES_MAX = 2 ** 30;
 
@@ -46,7 +46,10 @@ export class RowBlockBuilder {
     return ROW_BLOCK_COUNT_BYTES + this.#count * ROW_ENTRY_BYTES + this.#used;
   }
 
-  /** Appends a row; `value` is copied. Rows must come in ascending (main, sub) order: the reader checks. */
+  /**
+   * Appends a row, and copies `value`. Rows must be appended in ascending order of (main, sub) revision. The order is checked only when the
+   * block is parsed.
+   */
   append(main: Revision, sub: number, tombstone: boolean, value: Uint8Array): void {
     const offset = this.#begin(main, sub, tombstone, value.length);
     this.#data.set(value, offset);
