@@ -48,7 +48,7 @@ export async function runChange(
   if (target?.access === undefined || more.length > 0) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `members ${action} changes one cluster, but ${found.targets.length} are selected`,
+        en: `\`members ${action}\` works on one cluster at a time, but ${found.targets.length} clusters are selected`,
         zh: `members ${action} 只变更一个集群，但选中了 ${found.targets.length} 个`,
       },
       remedy: {

@@ -18,7 +18,7 @@ export const diffCommand = defineCommand({
     name: 'from',
     required: false,
     more: 1000,
-    en: 'the earlier point in time (a time, a revision or a named backup), then the later one (default: `latest`), then a key or objects as for kubectl. Without a point in time, --from-file is compared with `live`',
+    en: 'the earlier point in time (a time, a revision or a named backup), then the later one (default: `latest`), then a key or objects in kubectl syntax. Without a point in time, --from-file is compared with `live`',
     zh: '较早的时间点（时间、revision 或备份的名称），其后为较晚的时间点（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时间点时，将 --from-file 与 `live` 比较',
   },
   flags: diffFlags,

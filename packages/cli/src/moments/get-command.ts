@@ -17,7 +17,7 @@ export const getCommand = defineCommand({
     name: 'key',
     required: false,
     more: 1000,
-    en: 'a key and an optional range end (exclusive), or objects as for kubectl; write binary bytes as \\x2f, the way `etcdctl get --hex` prints them',
+    en: 'a key and an optional range end (exclusive), or objects in kubectl syntax; write binary bytes as \\x2f, the way `etcdctl get --hex` prints them',
     zh: '一个 key，其后可再给出结束 key（不含），或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: getFlags,

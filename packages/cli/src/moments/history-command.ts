@@ -15,7 +15,7 @@ export const historyCommand = defineCommand({
     name: 'key',
     required: false,
     more: 1000,
-    en: 'a key, or objects as for kubectl',
+    en: 'a key, or objects in kubectl syntax',
     zh: '一个 key，或按 kubectl 的写法给出的对象',
   },
   flags: historyFlags,

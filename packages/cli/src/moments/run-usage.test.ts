@@ -24,6 +24,6 @@ test('keys that were not selected are no free space', () => {
   const usage = { report, facts: { ...facts, databaseBytes: 5_000 }, since: undefined };
   expect(renderUsage(usage)).toContain('5.0 kB in free');
   expect(renderUsage(usage, { isPart: true })).toMatch(
-    /^At revision \d+, the selected keys use 10 B of the 5.0 kB [^\n]*compaction removes\.\n/,
+    /^At revision \d+, the selected keys use 10 B of the 5.0 kB [^\n]*\(a compaction removes those\)\.\n/,
   );
 });

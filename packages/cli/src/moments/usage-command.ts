@@ -17,7 +17,7 @@ export const usageCommand = defineCommand({
     name: 'prefix',
     required: false,
     more: 1000,
-    en: 'a prefix, or objects as for kubectl',
+    en: 'a prefix, or objects in kubectl syntax',
     zh: '一个前缀，或按 kubectl 的写法给出的对象',
   },
   flags: usageFlags,

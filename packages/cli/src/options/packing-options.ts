@@ -67,7 +67,7 @@ export const identityFlags = {
     section: 'encryption',
     value: 'command',
     form: 'verbatim',
-    en: 'program and arguments that print the age private keys, such as a KMS client; runs once, without a shell',
+    en: 'command, such as a KMS client, that prints the private keys for decryption; runs once, without a shell',
     zh: '输出 age 私钥的程序及其参数，如 KMS 的客户端；只运行一次，不经过 shell',
   }),
 };

@@ -127,7 +127,7 @@ export const recoverFlags = {
     section: 'member',
     value: 'members',
     defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
-    en: 'quorum: all members of the new cluster, as name=peer-url,...; with --ssh, `cluster` and `undo` also accept this flag, for additional members to look for',
+    en: 'quorum: all members of the new cluster, as name=peer-url,...; cluster, undo: with --ssh, additional members to look for',
     zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时（含 cluster、undo）为还需查找的成员',
   }),
   timeline: count({

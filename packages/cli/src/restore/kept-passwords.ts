@@ -69,7 +69,7 @@ async function readUser({ username, passwordFile }: { username: string; password
         en: `${passwordFile} has several lines, or spaces around the password`,
         zh: `${passwordFile} 有多行内容，或密码前后有空格`,
       },
-      remedy: { en: 'Leave only the password in that file.', zh: '请在该文件中只保留密码。' },
+      remedy: { en: 'Edit the password file so that it contains only the password.', zh: '请在该文件中只保留密码。' },
     });
   }
   return { username, password };

@@ -20,7 +20,7 @@ export const rollbackCommand = defineCommand({
     name: 'key',
     required: false,
     more: 1000,
-    en: 'one or more keys, or objects as for kubectl',
+    en: 'one or more keys, or objects in kubectl syntax',
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象',
   },
   flags: rollbackFlags,

@@ -17,7 +17,7 @@ export const undeleteCommand = defineCommand({
     name: 'key',
     required: false,
     more: 1000,
-    en: 'one or more keys, or objects as for kubectl; write binary bytes as \\x2f, the way `etcdctl get --hex` prints them',
+    en: 'one or more keys, or objects in kubectl syntax; write binary bytes as \\x2f, the way `etcdctl get --hex` prints them',
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: undeleteFlags,

@@ -178,7 +178,7 @@ describe('valid YAML that cannot be converted to data', () => {
 
   test.each([
     ['clusters: *nothing', '*nothing has no anchor before it'],
-    ['defaults: &x { snapshots: *x }\nclusters: [{ name: a }]', 'an alias refers to the value that contains it'],
+    ['defaults: &x { snapshots: *x }\nclusters: [{ name: a }]', 'a YAML alias is circular'],
   ])('%j', (text, says) => {
     expect(problems(text)).toEqual([`fleet.yaml, line 1: ${says}`]);
   });

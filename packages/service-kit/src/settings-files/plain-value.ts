@@ -50,7 +50,10 @@ function sizeOf(node: unknown, anchors: Map<string, number | undefined>): number
     }
     const size = anchors.get(node.source);
     if (size === undefined) {
-      throw new NoPlainValue({ en: 'an alias refers to the value that contains it', zh: '别名引用了包含它自身的值' });
+      throw new NoPlainValue({
+        en: 'a YAML alias is circular, because it is used inside the value that it refers to',
+        zh: '别名引用了包含它自身的值',
+      });
     }
     return size;
   }

@@ -11,7 +11,10 @@ test('plans made at the same time share one limit, and what one frees serves the
     using second = memory.begin();
     second.take(4 * MIB);
     expect(() => second.take(1)).toThrow(
-      expect.objectContaining({ code: 'PLANS_BUSY', message: expect.stringContaining('of the 10 MiB') as string }),
+      expect.objectContaining({
+        code: 'PLANS_BUSY',
+        message: expect.stringContaining('of the shared 10 MiB') as string,
+      }),
     );
   }
   using third = memory.begin();
