@@ -231,7 +231,9 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await expect(create('EtcdTask', { backupName: 'a', snapshot: {}, prove: {} })).rejects.toThrow(
       'set exactly one of',
     );
-    await expect(create('EtcdTask', { restore: { statefulSetName: 'etcd' } })).rejects.toThrow('in backupName');
+    await expect(create('EtcdTask', { restore: { statefulSetName: 'etcd' } })).rejects.toThrow(
+      'set backupName to an EtcdBackup',
+    );
     await expect(create('EtcdBackup', { etcd, schedule: 'daily' })).rejects.toThrow('write five or six cron fields');
     const status = {
       namespace: 'rival',

@@ -178,7 +178,10 @@ describe('valid YAML that cannot be converted to data', () => {
 
   test.each([
     ['clusters: *nothing', '*nothing has no anchor before it'],
-    ['defaults: &x { snapshots: *x }\nclusters: [{ name: a }]', 'a YAML alias is circular'],
+    [
+      'defaults: &x { snapshots: *x }\nclusters: [{ name: a }]',
+      'a YAML alias is circular, because it is used inside the value that it refers to',
+    ],
   ])('%j', (text, says) => {
     expect(problems(text)).toEqual([`fleet.yaml, line 1: ${says}`]);
   });

@@ -7,7 +7,7 @@ export interface Restored {
   keys?: Write[];
 }
 
-export const STATES_LOSS = /ARE MISSING|had reached revision|More was captured|backups newer than this state/;
+export const STATES_LOSS = /ARE MISSING|had reached revision|backups newer than this state/;
 /**
  * Matches a warning that changes may be missing. The time of a daemon's last renewal is not enough, because a complete restore may print
  * it.
