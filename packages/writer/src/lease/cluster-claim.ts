@@ -1,5 +1,6 @@
 import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
+  backoffMs,
   describeError,
   isEtcdOpsError,
   responseTimeout,
@@ -202,12 +203,11 @@ export class ClusterClaim {
     const { context, renewMs, logger, content } = this.#options;
     // Make the first renewal early, because the stored record may still say that this writer has ended. A random delay keeps the clusters
     // of a fleet from renewing at the same time.
-    let soonMs = renewMs() / FIRST_RENEWAL_SHARE;
-    for (let pauseMs = soonMs * Math.random(); !signal.aborted;) {
+    const firstMs = renewMs() / FIRST_RENEWAL_SHARE;
+    for (let attempt = 1, pauseMs = firstMs * Math.random(); !signal.aborted; attempt++) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
       if (signal.aborted) return;
-      pauseMs = content.isKnown ? renewMs() : Math.min(soonMs, renewMs());
-      soonMs *= 2;
+      pauseMs = content.isKnown ? renewMs() : backoffMs(attempt, { firstMs, maxMs: renewMs() });
       if (!isOurs()) continue;
       const failedBefore = this.#failedRenewals;
       try {
