@@ -17,14 +17,37 @@ function isNamed(command: Command, key: string, action = ''): boolean {
   return rules.some(({ options = [], sections = [] }) => options.includes(key) || sections.includes(section));
 }
 
+/** Returns the actions to which a help text such as "only for `recover space`: ..." limits its flag. */
+function actionsInHelp({ name }: Command, help: string): string[] {
+  const [prefix = ''] = /^only for `[^:]+: /.exec(help) ?? [];
+  return [...prefix.matchAll(/`([^`]+)`/g)].map(([, call]) => call!.replace(`${name} `, ''));
+}
+
+test('the help of a flag names its actions as whole commands, in both languages', () => {
+  for (const command of COMMANDS) {
+    const actions = command.argument?.choices ?? [];
+    for (const [key, { en, zh }] of Object.entries(command.flags)) {
+      const label = `${command.name} ${key}`;
+      const bare = [...en.matchAll(/(?:^|; )([\w-]+)(?:, [\w-]+)*(?: with --[\w-]+)?: /g)].map(([, word]) => word!);
+      expect(
+        bare.filter((word) => actions.includes(word)),
+        label,
+      ).toEqual([]);
+      const named = actionsInHelp(command, en);
+      expect(actions, label).toEqual(expect.arrayContaining(named));
+      const [prefix = ''] = /^仅用于 `[^：]+：/.exec(zh) ?? [];
+      expect(prefix.match(/`[^`]+`/g) ?? [], label).toEqual(named.map((action) => `\`${command.name} ${action}\``));
+    }
+  }
+});
+
 test('every flag whose help limits it to some actions, or to another flag, is named or refused elsewhere', () => {
   const calls = COMMANDS.flatMap((command) =>
     Object.entries(command.flags).flatMap(([key, { en }]) => {
       const actions = command.argument?.choices ?? [];
-      const named = [...en.matchAll(/(?:^|; )([\w, -]+): /g)].flatMap(([, list]) => list!.split(/,? /));
-      const isForActions = actions.some((action) => en.startsWith(action) && named.includes(action));
+      const named = actionsInHelp(command, en);
       const without = /^with --[\w-]+: /.test(en) ? [actions[0]] : [];
-      const others = isForActions ? actions.filter((action) => !named.includes(action)) : without;
+      const others = named.length > 0 ? actions.filter((action) => !named.includes(action)) : without;
       return others.map((action) => ({ command, key, action, label: `${command.name} ${key}` }));
     }),
   );

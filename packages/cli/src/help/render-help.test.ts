@@ -108,6 +108,17 @@ test('each flag is described in both languages, without a full stop', () => {
 });
 
 test.each([
+  { language: 'en', prefix: 'only for `recover space`: ' },
+  { language: 'zh', prefix: '仅用于 `recover space`：' },
+] as const)('the page of an action in $language omits the prefix that limits a flag to it', ({ language, prefix }) => {
+  const recover = COMMANDS.find(({ name }) => name === 'recover')!;
+  const options = { language, width: 300 };
+  const text = recover.flags['defragment']![language].replace(prefix, '');
+  expect(renderFullHelp(recover, options)).toContain(`  ${prefix}${text}`);
+  expect(renderShortHelp(recover, 'space', options)).toContain(`  ${text}`);
+});
+
+test.each([
   { environment: {}, is: 'en' },
   { environment: { LANG: 'en_US.UTF-8' }, is: 'en' },
   { environment: { LANG: 'zh_CN.UTF-8' }, is: 'zh' },

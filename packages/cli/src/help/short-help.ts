@@ -15,8 +15,8 @@ import { TEXTS } from './texts.ts';
 import { topicsFor } from './topic-list.ts';
 
 const EXAMPLES_MAX = 3;
-/** Matches the list of actions at the start of a flag's description, such as `member, quorum: `. */
-const ACTIONS_OF_FLAG = /^([\w-]+(?:(?:, |、)[\w-]+)*)(?:: |：)/;
+/** Matches the start of a flag's description that limits the flag to some actions, such as "only for `recover space`: ". */
+const ACTIONS_OF_FLAG = /^(?:only for [^:]+: |仅用于 [^：]+：)/;
 
 /** Renders the page of `etcd-ops recover --help`, or that of `etcd-ops recover space --help` if the command has this action. */
 export function renderShortHelp(command: Command, action: string | undefined, options: HelpOptions): string {
@@ -55,7 +55,7 @@ function actionUsage(name: string, { argument }: ActionHelp): string {
   return argument === undefined ? name : `${name} ${argument}`;
 }
 
-/** Returns the help rows of the flags in `keys`. On the page of one action, a prefix such as `member, quorum: ` is dropped. */
+/** Returns the help rows of the flags in `keys`. On the page of one action, a prefix that limits a flag to that action is dropped. */
 function flagRows(
   command: Command,
   { keys, action, language }: { keys: readonly string[]; action: string | undefined; language: Language },
@@ -70,8 +70,8 @@ function flagRows(
   );
   const hasShortForms = rows.some(({ left }) => left.startsWith('-'));
   return rows.map(({ left, right }) => {
-    const [start = '', actions = ''] = ACTIONS_OF_FLAG.exec(right) ?? [];
-    const isPrefixRedundant = actions.split(/, |、/).includes(action!);
+    const [start = ''] = ACTIONS_OF_FLAG.exec(right) ?? [];
+    const isPrefixRedundant = start.includes(`\`${command.name} ${action}\``);
     return {
       left: hasShortForms ? left : left.trimStart(),
       right: isPrefixRedundant ? right.slice(start.length) : right,

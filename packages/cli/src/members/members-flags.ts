@@ -12,8 +12,8 @@ const { clusterName: _, ...storeFlags } = repositoryFlags;
 const changeFlags = {
   peerUrls: list({
     value: 'urls',
-    en: 'add, update: peer URLs of the member, such as https://10.0.0.4:2380',
-    zh: 'add、update：其他成员访问它的地址，如 https://10.0.0.4:2380',
+    en: 'only for `members add` and `members update`: peer URLs of the member, such as https://10.0.0.4:2380',
+    zh: '仅用于 `members add` 和 `members update`：该成员的 peer URL，如 https://10.0.0.4:2380',
     notInFile: true,
   }),
   plan: boolean({
@@ -24,13 +24,13 @@ const changeFlags = {
   }),
   timeout: duration({
     default: '5m',
-    en: 'promote: how long to wait for the learner to catch up',
-    zh: 'promote 等待 learner 完成数据同步的最长时间',
+    en: 'only for `members promote`: how long to wait for the learner to catch up',
+    zh: '仅用于 `members promote`：等待 learner 完成数据同步的最长时间',
   }),
   backup: boolean({
     default: true,
-    en: 'promote, remove, update: take a full snapshot first; --no-backup skips it',
-    zh: 'promote、remove、update：先做一次全量备份；--no-backup 跳过',
+    en: 'only for `members promote`, `members remove` and `members update`: take a full snapshot before the change; --no-backup skips it',
+    zh: '仅用于 `members promote`、`members remove` 和 `members update`：先做一次全量备份；--no-backup 跳过',
     notInFile: true,
   }),
   ...joinFlags,

@@ -27,17 +27,17 @@ export const mirrorCommandFlags = {
     value: 'prefix',
     form: 'verbatim',
     lineOnly: true,
-    en: 'skip: skip all deletions made so far under this prefix',
-    zh: 'skip：跳过此前缀下截至目前的删除',
+    en: 'only for `mirror skip`: skip all deletions made so far under this prefix',
+    zh: '仅用于 `mirror skip`：跳过此前缀下截至目前的删除',
   }),
   repair: boolean({
-    en: 'compare: make the mirror rewrite the keys that differ',
-    zh: 'compare：让镜像重写不一致的 key',
+    en: 'only for `mirror compare`: make the mirror rewrite the keys that differ in the target',
+    zh: '仅用于 `mirror compare`：让镜像重写不一致的 key',
   }),
   wait: duration({
     default: '5m',
-    en: 'promote, compare: how long to wait for the mirror to catch up',
-    zh: 'promote、compare：等待镜像到达的最长时间',
+    en: 'only for `mirror promote` and `mirror compare`: how long to wait for the mirror to catch up',
+    zh: '仅用于 `mirror promote` 和 `mirror compare`：等待镜像到达的最长时间',
   }),
   revision: count({
     section: 'point',

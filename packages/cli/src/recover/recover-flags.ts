@@ -13,7 +13,11 @@ import { historyFlags } from '../options/history-options.ts';
 
 /** Adapts a shared flag for `recover`: its help text says that only the actions `quorum` and `cluster` use it. */
 function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): Flag<Value> {
-  return { ...flag, en: `quorum, cluster: ${en}`, zh: `quorum、cluster：${zh}` };
+  return {
+    ...flag,
+    en: `only for \`recover quorum\` and \`recover cluster\`: ${en}`,
+    zh: `仅用于 \`recover quorum\` 和 \`recover cluster\`：${zh}`,
+  };
 }
 
 /**
@@ -21,7 +25,13 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
  * `restore`, and that setting must not decide which state replaces a running cluster's data.
  */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
-  return { section: 'point', ...flag, lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
+  return {
+    section: 'point',
+    ...flag,
+    lineOnly: true,
+    en: `only for \`recover cluster\`: ${en}`,
+    zh: `仅用于 \`recover cluster\`：${zh}`,
+  };
 }
 
 export const clusterFlags = {
@@ -74,13 +84,13 @@ export const recoverFlags = {
   resume: boolean({
     lineOnly: true,
     conflicts: ['restart'],
-    en: 'quorum, cluster, undo: only resume an unfinished recovery, even if the cluster has changed since',
-    zh: 'quorum、cluster、undo：只继续未完成的恢复，即使集群此后已有变化',
+    en: 'only for `recover quorum`, `recover cluster` and `recover undo`: resume an unfinished recovery, even if the cluster has changed in the meantime, and never start a new recovery',
+    zh: '仅用于 `recover quorum`、`recover cluster` 和 `recover undo`：只继续未完成的恢复，即使集群此后已有变化',
   }),
   restart: boolean({
     lineOnly: true,
-    en: 'quorum, cluster, undo: abandon an unfinished recovery, and start a new one',
-    zh: 'quorum、cluster、undo：放弃未完成的恢复，重新开始',
+    en: 'only for `recover quorum`, `recover cluster` and `recover undo`: abandon an unfinished recovery, and start a new one',
+    zh: '仅用于 `recover quorum`、`recover cluster` 和 `recover undo`：放弃未完成的恢复，重新开始',
   }),
   ...clusterFlags,
   allowOlder: {
@@ -92,8 +102,8 @@ export const recoverFlags = {
   peerUrls: list({
     value: 'urls',
     defaultText: { en: 'unchanged', zh: '原地址' },
-    en: "member: the member's peer URLs, or name=url for several members; needed if an interrupted run has already removed the member",
-    zh: 'member：其他成员访问它的地址；上次执行在移除后中断时需要给出；多个成员写作 name=url',
+    en: "only for `recover member`: the member's peer URLs, or name=url for several members; needed if an interrupted run has already removed the member",
+    zh: '仅用于 `recover member`：该成员的 peer URL；上次执行在移除后中断时需要给出；多个成员写作 name=url',
     notInFile: true,
   }),
   timeout: duration({
@@ -104,59 +114,59 @@ export const recoverFlags = {
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: "member, space: compare the members' data by HashKV; `auto` compares it, except that `recover space` skips databases above 100 MB",
-    zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
+    en: "only for `recover member` and `recover space`: whether to compare the members' data by HashKV. With `auto`, `recover member` always compares, and `recover space` skips databases above 100 MB",
+    zh: '仅用于 `recover member` 和 `recover space`：是否用 HashKV 比较各成员的数据。取 auto 时，`recover member` 总会比较，`recover space` 在数据库超过 100 MB 时跳过',
   }),
   defragment: boolean({
     lineOnly: true,
-    en: 'space: defragment even if the database is below 80 % of the quota and little space would be freed',
-    zh: 'space：低于配额的 80 % 时，即使收益很小也整理碎片',
+    en: 'only for `recover space`: defragment even if the database is below 80 % of the quota and little space would be freed',
+    zh: '仅用于 `recover space`：低于配额的 80 % 时，即使收益很小也整理碎片',
   }),
   skipDiskCheck: boolean({
     lineOnly: true,
-    en: 'space: also defragment a member that seems to have too little free disk space; the member may crash if the disk fills up',
-    zh: 'space：即使成员的磁盘看起来不够也整理碎片；磁盘写满时该成员可能崩溃',
+    en: 'only for `recover space`: also defragment a member that seems to have too little free disk space; the member may crash if the disk fills up',
+    zh: '仅用于 `recover space`：即使成员的磁盘看起来不够也整理碎片；磁盘写满时该成员可能崩溃',
   }),
   ...joinFlags,
   clientUrls: {
     ...joinFlags.clientUrls,
-    en: 'client URLs of the new member; quorum: name=url for each member',
-    zh: '新成员的客户端地址；quorum：每个成员写作 name=url',
+    en: 'client URLs of the new member; for `recover quorum`, give name=url for each member',
+    zh: '新成员的客户端地址；用于 `recover quorum` 时，每个成员写作 name=url',
   },
   initialCluster: text({
     section: 'member',
     value: 'members',
     defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
-    en: 'quorum: all members of the new cluster, as name=peer-url,...; cluster, undo: with --ssh, additional members to look for',
-    zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时（含 cluster、undo）为还需查找的成员',
+    en: 'only for `recover quorum`, `recover cluster` and `recover undo`: all members of the new cluster, as name=peer-url,... With --ssh, the command detects the members itself, and this flag names additional members to look for',
+    zh: '仅用于 `recover quorum`、`recover cluster` 和 `recover undo`：新集群的全部成员，写作 name=peer-url,...。配合 --ssh 时，命令会自动发现成员，此参数给出还需查找的其他成员',
   }),
   timeline: count({
     section: 'member',
     value: 'number',
     defaultText: { en: 'the newest', zh: '最新的时间线' },
-    en: 'quorum, cluster: restore the newest state of this timeline (an unbroken history of revisions); required if etcd restarted empty and was then backed up',
-    zh: 'quorum、cluster：恢复哪条时间线的最后状态；etcd 以空数据重启并被备份之后必须给出',
+    en: 'only for `recover quorum` and `recover cluster`: restore the newest state of this timeline (an unbroken history of revisions); required if etcd restarted empty and was then backed up',
+    zh: '仅用于 `recover quorum` 和 `recover cluster`：恢复哪条时间线的最后状态；etcd 以空数据重启并被备份之后必须给出',
     notInFile: true,
   }),
   stopped: list({
     section: 'member',
     value: 'members',
-    en: 'unreachable members whose hosts you know to be shut down; quorum: also old URLs at which only a proxy listens',
-    zh: '没有响应、且已确认其主机停机的成员；quorum：也可给出只有代理在监听的旧 URL',
+    en: 'unreachable members whose hosts you know to be shut down; `recover quorum` also accepts old member URLs that only a proxy still answers',
+    zh: '没有响应、且已确认其主机停机的成员；`recover quorum` 还接受只有代理在监听的旧 URL',
     notInFile: true,
   }),
   dataDir: directory({
     section: 'member',
     defaultText: { en: 'recovered-<id>/{name}', zh: 'recovered-<id>/{name}' },
-    en: 'quorum: data directories to create on this host; with the restorer service, they are created on each host, by default inside --start-data-dir',
-    zh: 'quorum：在本机生成各成员数据目录的位置；由 restorer 恢复时位于各主机，默认在 --start-data-dir 内部',
+    en: "only for `recover quorum`: where to create the new data directories on this host. If a fleet's restorer services do the restore, they create a directory on each member's host, by default inside --start-data-dir",
+    zh: '仅用于 `recover quorum`：在本机生成各成员数据目录的位置；由 restorer 恢复时位于各主机，默认在 --start-data-dir 内部',
   }),
   fromDataDir: list({
     section: 'member',
     value: 'paths',
     defaultText: { en: 'the directories at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
-    en: 'quorum: data directories of stopped members, or copies of them, even damaged ones; the newest is used if it is newer than the backups',
-    zh: 'quorum：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
+    en: 'only for `recover quorum`: data directories of stopped members, or copies, even if damaged; the newest directory is used if it is newer than the backups',
+    zh: '仅用于 `recover quorum`：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
     notInFile: true,
   }),
   tempDir: directory({
@@ -169,8 +179,8 @@ export const recoverFlags = {
     section: 'member',
     value: 'member=pool',
     defaultText: { en: 'the name of each member', zh: '各成员的名称' },
-    en: 'quorum with --nats: ETCD_OPS_RESTORE_POOL of the restorer service on the host of each member',
-    zh: 'quorum 配合 --nats：各成员主机上 restorer 的 ETCD_OPS_RESTORE_POOL',
+    en: "only for `recover quorum`: with --nats, selects the restorer service on each member's host by the value of that service's ETCD_OPS_RESTORE_POOL",
+    zh: '仅用于 `recover quorum`：配合 --nats，按 ETCD_OPS_RESTORE_POOL 的值选择各成员主机上的 restorer 服务',
     notInFile: true,
   }),
   keepHistory: forQuorum(historyFlags.keepHistory),

@@ -13,13 +13,13 @@ export const v2Flags = {
   toPrefix: text({
     form: 'verbatim',
     value: 'prefix',
-    en: 'migrate: prefix to prepend to each key',
-    zh: 'migrate：在每个 key 之前加上该前缀',
+    en: 'only for `v2 migrate`: prefix to prepend to each key',
+    zh: '仅用于 `v2 migrate`：在每个 key 之前加上该前缀',
   }),
   plan: boolean({
     aliases: ['dry-run'],
-    en: 'migrate: show what would be written',
-    zh: 'migrate：只显示将要写入的内容',
+    en: 'only for `v2 migrate`: show what would be written',
+    zh: '仅用于 `v2 migrate`：只显示将要写入的内容',
     notInFile: true,
   }),
   ...reachFlags,
