@@ -118,6 +118,7 @@ test('a repair goes on with a local backup while the daemon follows another hist
   const where = [...followed.repository.flags, '--endpoints', repaired.endpoint, '--state-dir', scratch.path];
   const { exitCode, stderr } = await runCli(['members', 'remove', 'm3', '--yes', ...where]);
   expect(exitCode, stderr).toBe(0);
-  const [, flags = ''] = /saved on this host instead: (.*)/.exec(stderr) ?? [];
+  const [, flags = ''] =
+    /saved on this host instead of in the repository\. .* To read the saved backup, use (.*)/.exec(stderr) ?? [];
   expect((await runCli(['get', 'kept', ...flags.split(' ')])).stdout).toBe('kept\nlocally\n');
 });

@@ -46,7 +46,7 @@ export const FLAG_FAMILIES: readonly FlagFamily[] = [
   {
     section: 'schedule',
     flags: '--etcd-keep-history <duration>, --etcd-keep-revisions <revisions>',
-    text: "compact etcd's history once it is backed up, keeping this period or this many of the latest revisions (all: etcd or Kubernetes compacts)",
+    text: "compact etcd's history once it is backed up, keeping this period or this many of the latest revisions (off, which leaves compaction to etcd or Kubernetes)",
   },
   {
     section: 'encryption',

@@ -21,7 +21,7 @@ const ETCD_KEYS = ['endpoints', 'cacert', 'cert', 'key', 'etcdUsername', 'etcdPa
 export function droppedNote(path: string, saved: CallOptions, flags: readonly string[]): LocalizedText {
   const [name, store] = [String(saved.clusterName), describeStore(saved)];
   const note = {
-    en: `Not used: ${path}, whose settings are for ${name} in ${store}.`,
+    en: `Not used: ${path}. The settings in that file are for the cluster ${name} in ${store}.`,
     zh: `未使用 ${path}：其中的设置属于 ${store} 中的 ${name}。`,
   };
   if (flags.length === 0) return note;

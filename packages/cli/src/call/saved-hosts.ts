@@ -18,7 +18,7 @@ export async function hasForeignHosts({ options, settings, saved }: Call, host: 
   const known = [...savedTexts.flatMap((text) => text.split(',')), ...members];
   if (ownsEndpoints({ etcd: { endpoints: known } }, options.endpoints!)) return false;
   host.tell({
-    en: `Not used: ${ssh.origin}, because the given endpoints may belong to another cluster. Use --ssh to name the hosts.`,
+    en: `Not used: ${ssh.origin}, because the given endpoints may belong to another cluster than those saved SSH hosts. Use --ssh to name the hosts.`,
     zh: `未使用 ${ssh.origin}：给出的 endpoint 可能属于另一个集群。可用 --ssh 指定主机。`,
   });
   return true;

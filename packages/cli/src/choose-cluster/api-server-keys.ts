@@ -58,7 +58,7 @@ function mayMeanOtherCluster(call: Call, daemon: CallOptions): boolean {
 
 function otherCluster(path: string): LocalizedText {
   return {
-    en: `These backups may belong to another cluster. To use the keys anyway, add --encryption-config ${path}`,
+    en: `These backups may belong to another cluster than the one on this host. To use the keys anyway, add --encryption-config ${path}`,
     zh: `此命令可能指向另一个集群。若密钥适用，请给出 --encryption-config ${path}`,
   };
 }

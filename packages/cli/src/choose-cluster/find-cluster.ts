@@ -108,7 +108,7 @@ async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promis
   }
   if (owner !== undefined && clusters.length > 0) {
     host.tell({
-      en: `Not used: ${folder}, which has other backups of the same etcd. To use those, select the directory with --bucket.`,
+      en: `Not used: ${folder}, which has other backups of the same etcd. To use the backups in that directory, select it with --bucket.`,
       zh: `未使用 ${folder}，其中有同一 etcd 的其他备份；可用 --bucket 指定它。`,
     });
     return owner;

@@ -183,8 +183,8 @@ function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
     zh: '--store-as-of 需要直接访问 bucket：守护进程与多集群服务只能读取其当前状态',
   };
   const remedy = {
-    en: 'Specify the store with its own flags, instead of --nats or --state-dir.',
-    zh: '请给出存储的参数，而不是 --nats 或 --state-dir。',
+    en: 'Specify the store with --bucket and the --store-... flags, instead of --nats or --state-dir.',
+    zh: '请用 --bucket 和 --store-... 参数指定存储，而不是 --nats 或 --state-dir。',
   };
   throw new UsageError([{ message, remedy }]);
 }

@@ -16,7 +16,7 @@ export const demoCommand = defineCommand({
   },
   flags: {
     keep: boolean({
-      en: 'leave everything running and print commands to try',
+      en: 'keep the demo running afterwards, and print commands to try',
       zh: '结束后保持运行，并给出可以尝试的命令',
     }),
     ui: boolean({
@@ -29,7 +29,7 @@ export const demoCommand = defineCommand({
       en: 'which installed etcd version to use',
       zh: '使用本机已有的哪个 etcd 版本',
     }),
-    seed: count({ value: 'number', default: 20_261_120, en: 'seed for the generated load', zh: '负载的随机种子' }),
+    seed: count({ value: 'number', default: 20_261_120, en: 'random seed for the test writes', zh: '负载的随机种子' }),
     ...outputFlags,
   },
   help: { flags: ['ui', 'keep', 'etcdVersion'] },

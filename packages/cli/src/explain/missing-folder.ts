@@ -31,7 +31,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
     return new EtcdOpsError('NO_BACKUP', {
       message: error.message,
       cause: new Error(
-        `The name of the folder ${from} has characters that are not allowed in object keys: it was copied or renamed by hand.`,
+        `The name of the folder ${from} has characters that are not allowed in object keys. The folder was copied or renamed by hand.`,
       ),
       facts: { ...error.facts, folder: bucket },
       remedy: {
@@ -55,7 +55,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
         : `${resolve(bucket)} contains the repositories of ${names}.`,
     ),
     facts: { ...error.facts, folder: bucket, names, nearest, remedyZh: undefined },
-    remedy: `${nearest === undefined ? '' : `Did you mean --cluster-name ${nearest}? `}Check --bucket and --cluster-name; start \`etcd-ops snapshot\` if it never ran.`,
+    remedy: `${nearest === undefined ? '' : `Did you mean --cluster-name ${nearest}? `}Check --bucket and --cluster-name; if no backup has been taken yet, start \`etcd-ops snapshot\`.`,
   });
 }
 

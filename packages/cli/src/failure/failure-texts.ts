@@ -25,7 +25,7 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     step: (message) => `You need to do the next step manually. ${message}`,
     waits: (exitCode) => `(the recovery waits for this step; exit code ${exitCode})`,
     mistakes: (count) => `There are ${count} mistakes in the arguments or settings`,
-    cleanUp: (failure) => `The clean-up after the following error also failed: ${failure}`,
+    cleanUp: (failure) => `After the error shown below, the clean-up also failed: ${failure}`,
     unexpected: 'An unexpected error occurred',
     unexpectedRemedy:
       'Run the command again. If the error recurs, report it with this output. No stored data has been changed.',

@@ -174,7 +174,7 @@ test('a failed clean-up is named, and leaves the report and the exit code of the
   const both = new SuppressedError(new Error('EROFS: rmdir'), work);
   expect(told(both)).toEqual({
     exitCode: 12,
-    lines: ['etcd-ops: The clean-up after the following error also failed: EROFS: rmdir', ...lines],
+    lines: ['etcd-ops: After the error shown below, the clean-up also failed: EROFS: rmdir', ...lines],
   });
   expect(JSON.parse(told(both, { language: 'en', format: 'json' }).lines[0]!)).toMatchObject({
     error: { code: 'DISK_FAILED', message: work.message, cleanUp: ['EROFS: rmdir'] },

@@ -52,7 +52,7 @@ function hasSavedKey({ savedByInit }: SavedOptions): boolean {
 function howToUpdate(say: Surface, { config }: KeyOptions): LocalizedText {
   const init = say.command('init', '--identity-file', 'FILE', ...(config === undefined ? [] : ['--config', config]));
   return {
-    en: `After a key rotation, run ${init} with the new recovery key. On a host that takes backups, use --rotate-key instead.`,
-    zh: `密钥轮换后，请用新的恢复密钥运行 ${init}；在主机上请改用 --rotate-key。`,
+    en: `After a key rotation, run ${init} with the new recovery key. On a host that takes backups, use --rotate-key instead of --identity-file.`,
+    zh: `密钥轮换后，请用新的恢复密钥运行 ${init}；在执行备份的主机上，请把 --identity-file 换成 --rotate-key。`,
   };
 }

@@ -24,7 +24,7 @@ export const backupCommand = defineCommand({
     reason: { ...pinFlags.reason, lineOnly: true },
     until: { ...pinFlags.until, lineOnly: true },
     standby: boolean({
-      en: "treat the given settings as those of this host's daemon, and use them instead of the settings recorded in the store; `init` passes this flag",
+      en: "take the backup with the settings that you give, as this host's daemon would, instead of the settings recorded in the store; `init` passes this flag",
       zh: '所给设置即本机守护进程的设置，取代已记录的设置；由 `init` 设定',
     }),
     ...backupSettingFlags,

@@ -152,7 +152,7 @@ async function readRecordedSpec(
     ]);
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'The password was not sent, because the connection settings for etcd come only from the store and could be forged',
+        en: 'The password was not sent to etcd. The connection settings for etcd come only from the store, where someone could have forged them',
         zh: '访问 etcd 的方式仅来自存储中的记录，因此不发送密码',
       },
       remedy: { en: `If these settings are correct, add ${flags}`, zh: `若这些设置无误，请加上 ${flags}` },

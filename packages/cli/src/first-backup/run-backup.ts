@@ -21,8 +21,8 @@ export async function runBackup(
     progress.clear();
     const flags = shellLine(['--bucket', bucket, '--cluster-name', cluster.name]);
     say({
-      en: `Another daemon writes to the repository, and it could not be confirmed that this backup has the same etcd history as that daemon's backups. The backup was saved on this host instead: ${flags}`,
-      zh: `另一个守护进程正在写入该仓库，且无法证明这份备份延续了其历史，因此它保存在本机：${flags}`,
+      en: `The backup was saved on this host instead of in the repository. Another daemon writes to the repository, and etcd-ops could not confirm that this backup continues the etcd history in that daemon's backups. To read the saved backup, use ${flags}`,
+      zh: `另一个守护进程正在写入该仓库，且无法证明这份备份延续了其历史，因此这份备份保存在本机。要读取它，请使用 ${flags}`,
     });
   };
   return await backupFirst(cluster, wanted, { ...options, progress, onKeptLocally }, signal);

@@ -21,7 +21,7 @@ export const applyFlags = {
     zh: '同时创建控制台（`service gateway`）所需的用户、已结束会话与审计存储',
   }),
   plan: boolean({
-    en: 'only show what would change in the running fleet, and the effects',
+    en: 'only show what would change in the running fleet, and the effect of each change',
     zh: '只显示运行中的服务将发生的更改及其后果',
     notInFile: true,
   }),
@@ -31,11 +31,11 @@ export const applyFlags = {
     zh: '只读取并检查配置文件，以及其中引用的本机文件',
   }),
   unattended: boolean({
-    en: 'if this command fails, also report the failure to the fleet at --nats, for `status` and notifications; a file that contains CHANGE-ME is refused',
+    en: 'if this command fails, also report the failure to the fleet at --nats, so that `status` and notifications show it. With this flag, a file that still contains the placeholder CHANGE-ME is refused',
     zh: '失败时也在 --nats 所指服务的 `status` 和通知中报告，并拒绝含 CHANGE-ME 的文件',
   }),
   whenEmpty: boolean({
-    en: 'keep running, and apply the file only when NATS has lost its data',
+    en: 'keep running, and apply the clusters file whenever NATS has lost its data, but at no other time',
     zh: '持续运行，仅在 NATS 丢失数据时应用该文件',
   }),
   wait: duration({

@@ -10,7 +10,9 @@ export const applySchema = z.object({
     z.object({
       kind: z.enum(['cluster', 'streams']),
       names: z.array(z.string()),
-      action: z.enum(['add', 'change', 'remove', 'keep']).describe('keep: not in the file, but still backed up'),
+      action: z
+        .enum(['add', 'change', 'remove', 'keep'])
+        .describe('`keep` means that the cluster is not in the file, but is still backed up'),
       fields: z.array(
         z.object({ path: z.array(z.string()), before: z.unknown().optional(), after: z.unknown().optional() }),
       ),
@@ -66,7 +68,9 @@ export const rebuildSchema = z.object({
       cluster: z.string(),
       action: z
         .string()
-        .describe('add (also with --dry-run); known: already in NATS, unchanged; unreadable: add it by hand'),
+        .describe(
+          '`add`: the cluster was registered, or would be with --dry-run; `known`: it was already in NATS, and is unchanged; `unreadable`: you must add it by hand',
+        ),
       spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')).optional(),
       specAt: z.string().optional(),
       warnings: z.array(z.string()),

@@ -24,7 +24,7 @@ export const fleetFlags = {
   encryptionRecipients: {
     ...packingFlags.encryptionRecipients,
     lineOnly: true,
-    en: 'your public keys; each cluster is encrypted to those of your keys that its saved configuration lists. If the configuration lists none of them, all of your keys are used',
+    en: 'the public keys that you trust. New backups of a cluster are encrypted with each of these keys that also appears in its saved configuration. If none appears there, all of these keys are used',
     zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
   },
   ...storeFlags,

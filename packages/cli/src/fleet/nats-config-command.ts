@@ -13,7 +13,7 @@ export const natsConfigCommand = defineCommand({
   flags: {
     dir: directory({ default: 'nats', en: 'output directory', zh: '输出目录' }),
     usersDir: directory({
-      en: 'directory for secrets, one folder per role',
+      en: "directory for the NATS users' secrets, with one folder per user role",
       zh: '密钥目录，每个角色一个子目录',
       defaultText: { en: '<dir>/users', zh: '<dir>/users' },
     }),
@@ -30,17 +30,17 @@ export const natsConfigCommand = defineCommand({
       zh: 'NATS 集群的节点，如 n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
     }),
     routePassword: boolean({
-      en: 'require a password for connections between nodes; change this on all nodes at the same time',
+      en: 'require a password for connections between NATS nodes; turn this on or off on all nodes at the same time',
       zh: '节点之间互联需要密码；须同时更改所有节点',
     }),
     routePool: boolean({
       default: true,
-      en: 'use several connections between each pair of nodes; --no-route-pool is safer, but needs nats-server 2.10',
+      en: 'use several connections between each pair of NATS nodes; --no-route-pool is safer, but needs nats-server 2.10',
       zh: '两个节点之间使用多个连接；--no-route-pool 更稳妥，但需要 nats-server 2.10',
     }),
     storeDir: directory({ default: '/data', en: 'data directory of nats-server', zh: 'nats-server 的数据目录' }),
     maxFileStore: bytes({
-      en: 'total disk space that the streams may reserve; each cluster reserves as much as its setting eventBytesMax specifies',
+      en: 'total disk space that the NATS streams may reserve; each backed-up cluster reserves the size given in its eventBytesMax setting',
       zh: '所有流合计可预留的空间；每个集群预留其 eventBytesMax',
       defaultText: { en: '75 % of the free disk space', zh: '磁盘可用空间的 75%' },
     }),
@@ -54,7 +54,7 @@ export const natsConfigCommand = defineCommand({
       en: 'require client certificates signed by the CA of --tls-ca',
       zh: '客户端也必须持有该 CA 的证书',
     }),
-    rotate: list({ value: 'roles', en: 'create new secrets for these roles', zh: '为这些角色重新生成密钥' }),
+    rotate: list({ value: 'roles', en: 'create new secrets for these NATS user roles', zh: '为这些角色重新生成密钥' }),
   },
   help: { flags: ['dir', 'node', 'auth', 'tlsCa', 'tlsCert', 'tlsKey', 'rotate'] },
   examples: [

@@ -28,7 +28,8 @@ export async function withCheckedRecipients(
   if (recipients === undefined) {
     return {
       cluster,
-      problem: 'its saved configuration lists none of the recipients of its backups; use --encryption-recipients',
+      problem:
+        'its saved configuration lists none of the public keys that encrypt its backups; pass the public keys with --encryption-recipients',
     };
   }
   for (const { en, zh } of ignoredRecipients(recorded, kept)) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });

@@ -40,8 +40,8 @@ const MISTAKES_MAX = 3;
 
 const CHECK_OR_PLAN = {
   message: {
-    en: '--check reads only the file, and --plan compares it with the fleet',
-    zh: '--check 只读取文件，--plan 则与运行中的服务比较',
+    en: '--check and --plan cannot be used together: --check reads only the file, and --plan compares the file with the fleet',
+    zh: '--check 与 --plan 不能同时使用：--check 只读取文件，--plan 则与运行中的服务比较',
   },
   remedy: {
     en: 'Use only one of the two flags. Neither of them changes anything.',
@@ -105,12 +105,15 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
     // `wait: 0` turns off retries inside this call. `keepFleet` already retries after a failure, and can be stopped between attempts.
     await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
     say({
-      en: 'NATS had no data for this fleet, so the file was applied.',
+      en: 'NATS had no data for this fleet, so the file was applied to register its clusters.',
       zh: 'NATS 中没有此多集群部署的数据，现已应用该文件。',
     });
     lastReason = '';
   };
-  say({ en: 'The file will be applied whenever NATS is empty.', zh: '每当 NATS 为空时都会应用该文件。' });
+  say({
+    en: 'The file will be applied whenever NATS has no data for this fleet.',
+    zh: '每当 NATS 为空时都会应用该文件。',
+  });
   await keepFleet(bus, { setUp, onFailure, signal });
 }
 
@@ -170,7 +173,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   const folders = [...new Set(added.flatMap(({ store }) => (store.provider === 'Local' ? store.bucket : [])))];
   if (folders.length > 0) {
     say({
-      en: `All services must see the same files in ${folders.join(', ')}. On several machines, use a shared mount or a bucket.`,
+      en: `All services must see the same files in ${folders.join(', ')}. If the services run on several machines, use a shared mount or a bucket.`,
       zh: `所有服务必须在 ${folders.join('、')} 中看到相同的文件。有多台机器时，请使用共享挂载或 bucket。`,
     });
   }

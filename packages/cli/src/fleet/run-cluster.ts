@@ -92,7 +92,7 @@ async function readClusters(path: string, preset?: PresetName): Promise<ClusterS
     bytesMax: FILE_BYTES_MAX,
     openInput: () => process.stdin,
     remedy: {
-      en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. - reads standard input.',
+      en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. To read standard input, use `--file -`.',
       zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
     },
   });

@@ -13,7 +13,7 @@ export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
   );
   if (servers > 1 && existsSync(join(dir, 'nats-server.conf'))) {
     say({
-      en: 'These nodes will not inherit the data of the single server in nats-server.conf. Before you stop that server, save the output of `etcd-ops cluster list`. Then register the clusters again with `apply --replicas 3` and `fleet rebuild`; see docs/operations/apply.md.',
+      en: 'The new NATS nodes will not inherit the data of the single server in nats-server.conf. Before you stop that server, save the output of `etcd-ops cluster list`. Then register the clusters again with `apply --replicas 3` and `fleet rebuild`; see docs/operations/apply.md.',
       zh: '这些节点不会接管 nats-server.conf 那台服务器的数据。停止它之前，请保存 `etcd-ops cluster list` 的输出。之后用 `apply --replicas 3` 和 `fleet rebuild` 重新登记集群；见 docs/zh/operations/apply.md。',
     });
   }

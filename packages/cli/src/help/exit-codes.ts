@@ -10,7 +10,7 @@ export const EXIT_CODES: Readonly<Record<number, LocalizedText>> = {
   5: { en: 'the requested revision or time cannot be restored', zh: '该 revision 或时间无法恢复' },
   6: { en: 'no backup in the repository, or none that is recent enough', zh: '仓库中没有备份，或没有足够新的备份' },
   7: {
-    en: 'the target directory contains data, or is outside the allowed directories',
+    en: 'the target directory already contains data, or is outside the allowed directories',
     zh: '目标目录已有数据，或不在允许的范围内',
   },
   8: { en: 'etcd error', zh: 'etcd 出错' },

@@ -10,7 +10,7 @@ const { defragSchedule, defragWindow, defragThreshold, etcdKeepHistory, etcdKeep
 export const TASK_TOPICS = {
   changes: {
     text: {
-      en: 'These steps apply to the systemd service that `init` sets up. Run them as root on every host, because a standby daemon on another host takes over when the active daemon stops. If you started the daemon by hand, stop it before a change, and start it afterwards. For details, and for fleets, see docs/operations/changes.md.',
+      en: 'These steps apply to the systemd service that `init` sets up. Run them as root on every host, because a standby daemon on another host takes over when the active daemon stops. If you started the daemon by hand, stop it before a change, and start it afterwards. For details, and for the steps in a fleet of several clusters, see docs/operations/changes.md.',
       zh: '以下步骤适用于 `init` 配置的服务。请以 root 身份在每台主机上执行，因为备用守护进程会接管已停止的那个。若守护进程是手动启动的，请在修改前停止它，完成后再启动。详细步骤及多集群部署的做法见 docs/zh/operations/changes.md。',
     },
     forms: [
@@ -31,7 +31,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'webhook',
-        en: 'Run `etcd-ops init --notify-url URL --overwrite`. The value none removes the webhook. --heartbeat-url works the same way.',
+        en: 'Run `etcd-ops init --notify-url URL --overwrite`. To remove the webhook, pass --notify-url none. To change or remove the heartbeat, use --heartbeat-url in the same command.',
         zh: '运行 `etcd-ops init --notify-url URL --overwrite`；取值 none 表示移除。--heartbeat-url 的用法相同。',
       },
       {
@@ -66,7 +66,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'upgrade',
-        en: 'Install the new package, which restarts the service. Before you upgrade etcd itself, run `etcd-ops backup --name before-upgrade`.',
+        en: 'Install the new etcd-ops package. The installation restarts the service. Before you upgrade etcd itself, run `etcd-ops backup --name before-upgrade`.',
         zh: '升级：安装新的软件包，服务随之重启。升级 etcd 本身之前，请运行 `etcd-ops backup --name before-upgrade`。',
       },
       {
@@ -94,7 +94,7 @@ export const TASK_TOPICS = {
       },
       {
         command: 'credentials',
-        en: "To replace the store's access key, run `etcd-ops init --store-credentials-file FILE --overwrite`. If the old key came from environment variables, set the new values instead, and run `etcd-ops init --overwrite` (with sudo, add --preserve-env). Revoke the old key only after these steps.",
+        en: "To replace the store's access key, run `etcd-ops init --store-credentials-file FILE --overwrite`. If the old key came from environment variables, put the new key in those variables instead, and run `etcd-ops init --overwrite` (with sudo, add --preserve-env). Revoke the old key only after these steps.",
         zh: '存储的访问密钥：运行 `etcd-ops init --store-credentials-file FILE --overwrite`。若旧密钥来自环境变量，也可设置新的变量后运行 `etcd-ops init --overwrite`；sudo 需要加上 --preserve-env。最后再吊销旧密钥。',
       },
       {
@@ -228,7 +228,7 @@ export const TASK_TOPICS = {
   },
   audit: {
     text: {
-      en: 'The daemon verifies its backups with test restores, and saves each result in the store. None of the following steps changes the cluster.',
+      en: 'The daemon verifies its backups with test restores, and saves each result in the store. The commands below do not change the cluster.',
       zh: '守护进程通过恢复测试验证备份，并保存每次的结果。以下步骤都不会改动集群。',
     },
     forms: [
@@ -257,7 +257,7 @@ export const TASK_TOPICS = {
   },
   erasure: {
     text: {
-      en: 'To erase a value, such as a leaked secret or personal data under the GDPR, first delete the value in etcd. Then delete all backups that were taken before that deletion. Afterwards, no earlier point in time can be restored.',
+      en: 'To erase a value, such as a leaked secret or personal data under the GDPR, first delete the value in etcd. Then remove all backups from before you deleted the value. Afterwards, no earlier point in time can be restored.',
       zh: '要清除某个值（如泄露的机密，或 GDPR 要求删除的个人数据），必须删除该值在 etcd 中被删除之前的全部备份。此后无法再恢复到更早的时间点。',
     },
     forms: [

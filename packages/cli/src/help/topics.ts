@@ -51,7 +51,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
       zh: '所有表示时间的参数（如用于时间点恢复的 --time）都接受以下写法。未注明时区时使用本机时区。命令会输出它所采用的确切时间；有歧义的时间会被拒绝。时长写作 30s、10m、1h30m、7d、2w 或 1mo（30 天）。',
     },
     forms: [
-      { command: '10m', en: 'that long ago; also "10 minutes ago"', zh: '距今多久；也可写 10分钟前' },
+      { command: '10m', en: '10 minutes ago; also written "10 minutes ago"', zh: '距今多久；也可写 10分钟前' },
       { command: '14:03', en: 'the most recent occurrence of this time of day', zh: '最近一次到达该钟点的时间' },
       {
         command: '"yesterday 14:00"',
@@ -91,14 +91,14 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   encryption: {
     text: {
-      en: 'Backups are encrypted with age. `age-keygen -o key.txt` creates a key pair. The daemon needs the public key (the recipient), and commands that read backups need the file with the private key (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the private key cannot run test restores. Either pass --identity-file to the daemon, or run `etcd-ops verify --prove --newest --record` daily on a host that has the file. For key rotation, see `etcd-ops help rotation`.',
+      en: 'Backups are encrypted with age. `age-keygen -o key.txt` creates a key pair. The daemon needs the public key (the recipient), and commands that read backups need the file with the private key (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the private key cannot run test restores. To get test restores, either pass --identity-file to the daemon, or run `etcd-ops verify --prove --newest --record` daily on a host that has the private key. For key rotation, see `etcd-ops help rotation`.',
       zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。没有私钥的守护进程无法验证备份：请为其给出 --identity-file，或每天在持有该文件的主机上运行 `etcd-ops verify --prove --newest --record`。更换密钥见 `etcd-ops help rotation`。',
     },
     flags: { ...packingFlags, ...identityFlags },
   },
   notifications: {
     text: {
-      en: 'The daemon sends a notification when a problem begins, and again when it is resolved. These are the same problems that `status` reports. The notification includes the command that fixes the problem. A daemon that has stopped cannot send anything, so also give it a heartbeat URL from Healthchecks or Uptime Kuma. Those services alert you when the heartbeats stop. `etcd-ops notify test` tests both the webhook and the heartbeat, and `etcd-ops help changes` shows how to add or remove them. `up` reads these settings from `notifications` in its file, and a fleet reads them from the environment variable ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+      en: 'The daemon sends a notification when a problem begins, and again when it is resolved. These are the same problems that `status` reports. The notification includes the command that fixes the problem. A daemon that has stopped cannot send anything, so also give it a heartbeat URL from Healthchecks or Uptime Kuma. Those services alert you when the heartbeats stop. `etcd-ops notify test` tests both the webhook and the heartbeat, and `etcd-ops help changes` shows how to add or remove them. `etcd-ops up` reads the notification settings from the `notifications` section of its YAML file. A fleet reads them from the environment variable ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
       zh: '`status` 中的每个问题在开始和结束时，守护进程都会发送通知，并附上处理命令。已停止的守护进程无法发送通知，因此请同时给出 Healthchecks 或 Uptime Kuma 的心跳地址：调用停止时它们会告警。`etcd-ops notify test` 可测试二者，添加或移除的方法见 `etcd-ops help changes`。`up` 从配置文件的 `notifications` 读取这些设置，多集群部署则从 ETCD_OPS_SCHEDULER_NOTIFICATIONS 读取。',
     },
     flags: notifyFlags,

@@ -185,7 +185,7 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
       const lacksAccess = error instanceof CommandFailure && /\((?:ETCD|STORE)_/.test(error.message);
       if (lacksAccess && plan.draft.earlier.has('standby')) {
         context.warnings.push({
-          en: 'If a daemon is running, it attempted this backup with its old settings. Restart the daemon, and run init again.',
+          en: 'If a daemon is running, the backup may have failed because that daemon still uses its old settings. Restart the daemon, and run init again.',
           zh: '若有守护进程在运行，这次备份是它用先前的设置尝试的。请重启它，然后再次运行 init。',
         });
       }
@@ -206,7 +206,7 @@ async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Pro
   if (failure.retriable) throw failure;
   const { en, zh } = failureLine(failure);
   context.warnings.push({
-    en: `The webhook and the encryption key could not be saved in the bucket for other hosts: ${en}. On those hosts, pass --notify-url, and --identity-file with a copy of this host's key.`,
+    en: `The webhook and the encryption key could not be saved in the bucket for other hosts: ${en}. When you run init on those hosts, pass --notify-url, and pass a copy of this host's key with --identity-file.`,
     zh: `其他主机无法从 bucket 得知 webhook 与密钥：${zh}。请为它们给出 --notify-url，并用 --identity-file 给出本机密钥的副本。`,
   });
 }

@@ -18,7 +18,7 @@ import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 const NOT_BACKED_UP = {
-  en: 'This host does not back up the certificates and encryption keys of Kubernetes, which are not in etcd',
+  en: 'This host does not back up the certificates and encryption keys of Kubernetes. Those files are not stored in etcd',
   zh: '本机不备份 Kubernetes 的证书与加密密钥，而它们不在 etcd 中',
 };
 const REMEDIES = {

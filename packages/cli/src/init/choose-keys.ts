@@ -185,7 +185,7 @@ export async function warnIfLockedOut(
   const own = await identitiesOf(await draft.options());
   if (own === undefined || (await findDecryptionError(store, cluster, own)) === undefined) return false;
   warnings.push({
-    en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. Run init with --overwrite and the recovery key in --identity-file, starting with the host that you set up first, and then on the other hosts.",
+    en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. On every host, run init with --overwrite, and pass the recovery key with --identity-file. Begin with the host that you set up first.",
     zh: '另一台主机没有为本机的密钥加密，因此本机无法进行恢复测试。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
   });
   return true;

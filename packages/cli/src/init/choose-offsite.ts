@@ -35,7 +35,7 @@ export async function chooseOffsite(
     if (shared?.['offsiteBucket'] !== undefined) adoptOffsite(draft, shared);
     else {
       const message = {
-        en: `The store records that ${name} has an off-site copy, but its location cannot be confirmed on this machine`,
+        en: `The store records that ${name} has an off-site copy, but the copy's location cannot be confirmed on this machine`,
         zh: `存储中记录 ${name} 有异地副本，但本机无法确认其位置`,
       };
       if (etcd !== undefined && shared === undefined && !draft.earlier.has('standby')) {
@@ -59,7 +59,7 @@ export async function chooseOffsite(
     };
     if (etcd !== undefined) throw missingAnswer(message, '--offsite-credentials-file');
     warnings.push({
-      en: `${message.en}. To read it here, pass --offsite-credentials-file.`,
+      en: `${message.en}. To read that store from this machine, pass --offsite-credentials-file.`,
       zh: `${message.zh}。如需在本机读取，请给出 --offsite-credentials-file。`,
     });
   }
@@ -67,7 +67,7 @@ export async function chooseOffsite(
   if (offsite?.store.provider === 'Local' && isInStore(offsite.store.bucket, storeSpec)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: '--offsite-bucket is inside the primary store, and would be lost with it',
+        en: '--offsite-bucket is inside the primary store, so the off-site copy would be lost together with the primary store',
         zh: '--offsite-bucket 位于主存储之内，会随其一起丢失',
       },
     });

@@ -43,7 +43,10 @@ export async function chooseReceiver(
     draft.setDefault('notifyLanguage', terminalLanguage());
     const needsKey = URL.canParse(url) && isPagerDuty(new URL(url)) && !draft.has('notifySecretFile');
     const key = needsKey
-      ? await ask.secret({ en: 'What is its integration key?', zh: '它的集成密钥（integration key）是什么？' })
+      ? await ask.secret({
+          en: 'What is the PagerDuty integration key?',
+          zh: 'PagerDuty 的集成密钥（integration key）是什么？',
+        })
       : undefined;
     if (key !== undefined) {
       draft.setSecret('notifySecretFile', key);
@@ -64,7 +67,7 @@ export async function chooseReceiver(
     .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
   if (ignored.length > 0) {
     warnings.push({
-      en: `The alert receivers recorded in the bucket are not authenticated, so they are ignored. To use them on this host, pass their flags: ${ignored.join(', ')}.`,
+      en: `The alert receivers recorded in the bucket are not authenticated: init cannot tell who wrote them, so they are ignored. To use them on this host, pass their flags: ${ignored.join(', ')}.`,
       zh: `bucket 中的通知接收端未经认证，因此本机需要相应的参数：${ignored.join('、')}。`,
     });
   }
@@ -78,7 +81,7 @@ export async function chooseReceiver(
     });
   } else if (stored !== undefined && !otherHostsNotify) {
     warnings.push({
-      en: 'If other hosts back up this cluster, they may not send alerts. Run init on each of them afterwards.',
+      en: 'If other hosts back up this cluster, they may not send alerts. When this setup is complete, run init on each of those hosts.',
       zh: '若还有其他主机在备份该集群，它们可能不会通知任何人。请随后在每台主机上运行 init。',
     });
   }
@@ -104,7 +107,7 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
   };
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'The other hosts send notifications, but this host has no receiver, so you would get no alerts if those hosts fail',
+      en: 'The other hosts send notifications, but this host has no receiver (a webhook or command for alerts). If the other hosts fail, you would get no alerts',
       zh: '其他主机会发送通知，而它们丢失后本机将无法通知任何人',
     },
     remedy: isEncrypted && !draft.has('identityFile', 'identityCommand') ? withKey : withUrl,

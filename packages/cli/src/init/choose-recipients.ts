@@ -65,11 +65,11 @@ function noRecipient(cluster: string): EtcdOpsError {
 function lacksRecipients(missing: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The active host encrypts backups to ${missing.join(' and ')}, but this host would not`,
-      zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会`,
+      en: `The active host encrypts backups to ${missing.join(' and ')}, but this host would not. After a failover, the matching private keys could not decrypt new backups`,
+      zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会。故障转移之后，对应的私钥将无法解密新的备份`,
     },
     remedy: {
-      en: "To use the active host's recipients, add --overwrite, and pass that host's recovery key with --identity-file. To keep this host's recipients, add them to the active host's configuration file, and restart its daemon.",
+      en: "To use the active host's public keys (recipients), add --overwrite, and pass that host's recovery key with --identity-file. To keep this host's recipients, add them to the active host's configuration file, and restart its daemon.",
       zh: '若要采用那台主机的接收者，请加上 --overwrite，并用 --identity-file 给出它的恢复密钥。若要保留本机的接收者，请把它们写入那台主机的文件并重启其守护进程。',
     },
   });

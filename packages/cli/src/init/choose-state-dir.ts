@@ -95,7 +95,7 @@ export function warnOfExposedState({ draft, name, storeSpec }: StatePlan, { warn
   if (stateDir === undefined) return;
   if (existsSync(join(stateDir, MOVE_NOTE))) {
     warnings.push({
-      en: `The running daemon still keeps its state in the backup directory. Restart the daemon to move the state to ${stateDir}.`,
+      en: `The running daemon still keeps its state files in the backup directory. Restart the daemon to move those files to ${stateDir}.`,
       zh: `运行中的守护进程仍把状态保存在备份旁。请重启它，它会把状态移到 ${stateDir}。`,
     });
   } else if (draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {

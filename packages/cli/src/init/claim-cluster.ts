@@ -32,8 +32,8 @@ type RecordPlan = Pick<InitPlan, 'store' | 'storeSpec' | 'name'> & {
 export class ClaimLost extends EtcdOpsError {
   constructor(cluster: string) {
     super('REPOSITORY_IN_USE', {
-      message: { en: `Another host has just set up ${cluster}`, zh: `另一台主机刚刚设置了 ${cluster}` },
-      remedy: { en: 'Run init again to join it.', zh: '请再次运行 init 以加入。' },
+      message: { en: `Another host has just set up ${cluster} in this bucket`, zh: `另一台主机刚刚设置了 ${cluster}` },
+      remedy: { en: 'Run init again to add this host to that setup.', zh: '请再次运行 init 以加入。' },
     });
   }
 }

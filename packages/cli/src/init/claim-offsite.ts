@@ -49,8 +49,8 @@ export async function planTakeover(
   const [former = cluster] = draft.earlier.get('clusterName') ?? [];
   if (former !== cluster && given.bucket === undefined && (await readReplicaReceipt(source, former, signal))) {
     const message = {
-      en: `The saved store is the off-site copy of ${former}`,
-      zh: `已保存的存储是 ${former} 的异地副本`,
+      en: `The store in the saved settings is the off-site copy of ${former}, so the new cluster needs a different store`,
+      zh: `已保存的存储是 ${former} 的异地副本，因此新集群需要另一个存储`,
     };
     throw missingAnswer(message, '--bucket');
   }
@@ -116,7 +116,7 @@ function requireAbandoned(
       zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
     },
     remedy: {
-      en: `To restore from it, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to "none".${wait.en}`,
+      en: `To restore from this copy, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to "none".${wait.en}`,
       zh: `若只需恢复，请加上 --role workstation；演练请使用单独的 --bucket，并加上 --offsite-bucket none。若本机要取代 ${host}，请加上 --overwrite，并用 --offsite-bucket 给出副本的位置或 none。${wait.zh}`,
     },
   });
@@ -125,8 +125,8 @@ function requireAbandoned(
 function mayBeRehearsal(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `${bucket} is the off-site copy of a production store, but this store may be only a duplicate of that production store`,
-      zh: `本存储可能只是复制到 ${bucket} 的那个存储的一份拷贝`,
+      en: `init cannot tell whether this host may write to the off-site copy ${bucket}. The store in --bucket may be the production store, or may be only a duplicate of it`,
+      zh: `init 无法判断本机是否可以写入异地副本 ${bucket}。--bucket 所指的存储可能是生产存储，也可能只是它的一份拷贝`,
     },
     remedy: {
       en: `For a recovery drill, add --offsite-bucket none. For production, add --offsite-bucket ${shellWord(bucket)}.`,
@@ -142,7 +142,7 @@ function hasOtherBackups({ description: place }: ObjectStore, cluster: string): 
       zh: `${place} 中已有 ${cluster} 的备份，而主存储中没有`,
     },
     remedy: {
-      en: 'If the primary store was lost, copy the backups back first: docs/operations/copies.md#when-the-first-store-is-lost. If each host has its own primary store, each needs its own off-site directory, such as --offsite-bucket s3://name/host2.',
+      en: 'If the primary store was lost, first copy the backups back from the off-site copy; see docs/operations/copies.md#when-the-first-store-is-lost. If each host has its own primary store, each host also needs its own off-site directory, such as --offsite-bucket s3://name/host2.',
       zh: '若主存储已丢失，请先把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。拥有独立主存储的主机需要单独的目录，如 --offsite-bucket s3://名称/host2。',
     },
   });

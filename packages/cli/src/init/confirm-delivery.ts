@@ -14,7 +14,7 @@ export async function confirmDelivery({ draft, ask }: Pick<InitContext, 'draft' 
   }
   throw new EtcdOpsError('NOTIFICATION_REFUSED', {
     message: {
-      en: 'The test message was accepted but has not arrived, so the setup is not complete',
+      en: 'The test message was accepted by the receiver but has not arrived, so the setup is not complete',
       zh: '测试消息已被接受但未送达，因此设置尚未完成',
     },
     remedy: {

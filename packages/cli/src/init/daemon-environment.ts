@@ -58,7 +58,7 @@ export function warnOfUnsavedVariables({ draft, warnings }: InitContext): void {
   const names = [...draft.variables.keys()].filter(isNetworkVariable);
   if (names.length === 0) return;
   warnings.push({
-    en: `The checks use ${names.join(', ')} from this shell. Start the daemon with the same environment variables, because init saves them only for the systemd service.`,
+    en: `init's checks use the environment variables ${names.join(', ')} from this shell. Start the daemon with the same environment variables, because init saves them only for the systemd service.`,
     zh: `各项检查使用当前 shell 的 ${names.join('、')}。请用相同的环境变量启动守护进程：init 只为 systemd 服务保存它们。`,
   });
 }
@@ -80,7 +80,7 @@ export function describeShellOnly(context: InitContext): LocalizedText {
   );
   const [en, zh] = names.length === 0 ? ['', ''] : [`, such as ${names.join(', ')}`, `（如 ${names.join('、')}）`];
   return {
-    en: `The service cannot use your home directory or the other environment variables of this shell${en}. Its own environment variables are in ${VARIABLES_FILE}.`,
+    en: `The service cannot use your home directory, or environment variables that are set only in this shell${en}. The service reads its environment variables from ${VARIABLES_FILE}.`,
     zh: `服务既没有当前 shell 的主目录，也没有它的其他环境变量${zh}。服务自己的环境变量在 ${VARIABLES_FILE} 中。`,
   };
 }

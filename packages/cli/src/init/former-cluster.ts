@@ -38,7 +38,7 @@ export function leaveFormerCluster(
   for (const key of dropped) draft.values.delete(key);
   if (dropped.length > 0) {
     warnings.push({
-      en: `${name} does not inherit these settings of ${former}: ${dropped.map(flagName).join(', ')}.`,
+      en: `The cluster ${name} does not inherit these settings of ${former}: ${dropped.map(flagName).join(', ')}.`,
       zh: `${name} 不会继承 ${former} 的这些设置：${dropped.map(flagName).join('、')}。`,
     });
   }

@@ -7,7 +7,7 @@ import { initFlags } from '../options/init-options.ts';
 import { valueFor } from '../options/near-misses.ts';
 
 const IN_FILE: LocalizedText = {
-  en: "This is a flag of the daemon. After init, add it to the daemon's config.yaml without the leading dashes. See `etcd-ops help changes`. ",
+  en: "This is a flag of the daemon. Run init without it, and then add it to the daemon's config.yaml, without the leading dashes. See `etcd-ops help changes`. ",
   zh: '它是守护进程的参数。请在 init 之后去掉前面的横线，把它写入守护进程的 config.yaml，见 `etcd-ops help changes`。',
 };
 

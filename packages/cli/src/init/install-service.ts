@@ -51,7 +51,7 @@ export async function planService(
     });
   }
   const question = {
-    en: `Install the systemd units of etcd-ops, and their user ${USER}?`,
+    en: `Install the systemd units of etcd-ops, and create the system user ${USER}?`,
     zh: `是否安装 etcd-ops 的 systemd 单元及其用户 ${USER}？`,
   };
   const isOffered = given.startService && !given.plan && !draft.earlier.has('standby');
@@ -64,7 +64,7 @@ function findUnits(config: string): string | LocalizedText {
   const { system } = defaultConfigPaths({ environment: {}, service: SERVICE_FOLDERS });
   if (process.getuid?.() !== 0 || config !== system || !existsSync('/run/systemd/system')) {
     return {
-      en: `it needs root, systemd, and the settings in ${system}`,
+      en: `it needs root and systemd, and the configuration file must be ${system}`,
       zh: `需要 root、systemd，且设置须位于 ${system}`,
     };
   }

@@ -166,7 +166,7 @@ export async function askForKeys(
   });
   if (id === undefined) return;
   if (second === undefined) return draft.set(`${of}CredentialsFile`, resolve(id));
-  const secret = await ask.secret({ en: `What is its ${second}?`, zh: `对应的 ${second} 是什么？` });
+  const secret = await ask.secret({ en: `What is the matching ${second}?`, zh: `对应的 ${second} 是什么？` });
   draft.setSecret(`${of}CredentialsFile`, JSON.stringify({ [first]: id, [second]: secret }));
 }
 
@@ -174,8 +174,8 @@ function refuseServerFlags({ draft, given }: InitContext): void {
   const folder = draft.get('bucket')!;
   if ((given.storeEndpoint ?? given.storeRegion) !== undefined) {
     const message = {
-      en: `${folder} is a local directory, but the other flags specify a server`,
-      zh: `${folder} 是本机目录，而其他参数指向一台服务器`,
+      en: `${folder} is a local directory, but --store-endpoint or --store-region specifies a server`,
+      zh: `${folder} 是本机目录，而 --store-endpoint 或 --store-region 指向一台服务器`,
     };
     throw missingAnswer(message, `--bucket s3://${folder.split('/').at(-1)}`);
   }

@@ -60,7 +60,7 @@ export async function refuseRehearsal(
     if (given.output !== 'json') {
       const seconds = Math.max(1, Math.ceil(timeoutMs / 1_000));
       tell({
-        en: `Waiting to see whether the cluster of ${record.host} still runs (up to ${seconds} s) ...`,
+        en: `Waiting to see whether the cluster that ${record.host} backs up still runs (up to ${seconds} s) ...`,
         zh: `正在确认 ${record.host} 的集群是否仍在运行（最多 ${seconds} 秒）……`,
       });
     }

@@ -50,7 +50,7 @@ export async function rehearseSsh(
   if (rehearsal === undefined) {
     const command = shellLine(['etcd-ops', 'init', ...config, '--ssh', 'user@host']);
     const hint = {
-      en: `No recovery drill was run. To run one, and to save the hosts for the recovery commands that alerts suggest, use \`${command}\`.`,
+      en: `No recovery drill was run. To run one, use \`${command}\`. That command also saves the SSH hosts, so that the recovery commands in alerts can use them.`,
       zh: `尚未演练恢复。\`${command}\` 可进行演练，并保存各主机，供告警中的命令使用。`,
     };
     if (isShown) emitText(ownText(hint));

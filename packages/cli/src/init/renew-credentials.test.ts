@@ -156,7 +156,7 @@ test.for<Scene>([
 ])('--overwrite for another change keeps the saved key: %j', async (scene) => {
   const { key, notes } = await repeatInit(scene);
   expect(key).toEqual(scene.saved ?? fileOf('old'));
-  expect(notes).toContain('run init again with --overwrite and no other change');
+  expect(notes).toContain('run init again with --overwrite, and change nothing else in that run');
 });
 
 test.for<Scene>([

@@ -90,7 +90,7 @@ function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found
   for (const [key, value] of differing) {
     const flags = shellLine([`--${flagName(key)}`, withoutLogin(key, ANY_VALUE, value!), '--overwrite']);
     draft.notTaken.push({
-      en: `The saved ${flagName(key)} is not changed, although this shell sets a different value. To change it, add ${flags}.`,
+      en: `The saved ${flagName(key)} is not changed, although an environment variable of this shell sets a different value. To change it, add ${flags}.`,
       zh: `已保存的 ${flagName(key)} 保持不变，尽管当前 shell 指定了另一个值。如需更改，请加上 ${flags}。`,
     });
   }
@@ -137,7 +137,7 @@ async function tryCredentials(
   const { clusterName: cluster } = await draft.options();
   const saved = await storesOf(draft, of);
   const question = {
-    en: `The credentials from ${sourceOf(found)} differ from the saved ones. Use them from now on?`,
+    en: `The credentials from ${sourceOf(found)} differ from the saved ones. Replace the saved credentials?`,
     zh: `${sourceOf(found)} 的凭证与已保存的不同。是否从现在起改用它们？`,
   };
   const unrelated = findUnrelatedChanges(context, of);
@@ -192,7 +192,7 @@ function needs(flags: string): LocalizedText {
 
 export function needsOwnCall(changes: readonly string[]): LocalizedText {
   return {
-    en: `this command also changes ${changes.join(', ')}; to use the new values, run init again with --overwrite and no other change`,
+    en: `this command also changes ${changes.join(', ')}. To save the values from this shell, run init again with --overwrite, and change nothing else in that run`,
     zh: `本次调用还更改了 ${changes.join('、')}；如需改用它们，请带上 --overwrite 再次运行 init，且不做其他更改`,
   };
 }

@@ -35,7 +35,7 @@ export async function rotateKeys(
   if (etcd === undefined || earlier === undefined || draft.has('encryptionRecipientsFile', 'identityCommand')) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--rotate-key only works on a host whose keys were set up by init, and while etcd is running',
+        en: '--rotate-key only works on a host whose keys were set up by init, and only while etcd is running',
         zh: '--rotate-key 需要在由 init 设置了密钥的主机上运行，且 etcd 须在运行',
       },
       remedy: {
@@ -74,7 +74,7 @@ export async function rotateKeys(
   const dropped = earlier.filter((one) => !confirmed.includes(one));
   if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
     warnings.push({
-      en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep one of these keys, such as an escrow key, repeat the command and pass that key with --encryption-recipients.`,
+      en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep encrypting backups for one of these keys, such as an escrow key, repeat the command and pass that public key with --encryption-recipients.`,
       zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
     });
   }

@@ -65,7 +65,7 @@ export async function runInit(given: InitOptions, commands: readonly Command[]):
     if (!(error instanceof ClaimLost)) throw error;
     if (given.output !== 'json') {
       say({
-        en: 'Another host set up this cluster first, so this host joins it.',
+        en: 'Another host set up this cluster first, so this host joins that setup.',
         zh: '另一台主机已先完成登记，本机将加入它。',
       });
     }

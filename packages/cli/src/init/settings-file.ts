@@ -28,7 +28,7 @@ const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] =
   },
   {
     sections: ['encryption'],
-    en: 'Encryption. The private key of any one recipient can decrypt all backups.',
+    en: 'Encryption. Each public key (recipient) has a private key, and any one of those private keys can decrypt all backups.',
     zh: '任一接收者的私钥都能解密全部备份。',
   },
   {

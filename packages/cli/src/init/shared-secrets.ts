@@ -109,7 +109,7 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({
-      en: 'The secrets that the hosts share in the bucket are not authenticated. Run init with --overwrite and the recovery key in --identity-file, starting with the host that you set up first, and then on the other hosts.',
+      en: 'The secrets that the hosts share in the bucket are not authenticated, so init cannot tell who wrote them. On every host, run init with --overwrite, and pass the recovery key with --identity-file. Begin with the host that you set up first.',
       zh: '各主机在 bucket 中共享的机密未经认证。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
     });
     return record.hostSecrets!;

@@ -31,7 +31,7 @@ export async function foreignFacts(
   if (object === undefined) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message: {
-        en: `${store.description} has no object ${named} of ${repository.inventory.cluster}`,
+        en: `${store.description} has no object ${named} in the backups of ${repository.inventory.cluster}`,
         zh: `${store.description} 中没有 ${repository.inventory.cluster} 的对象 ${named}`,
       },
       remedy: {

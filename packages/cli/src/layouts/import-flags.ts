@@ -26,7 +26,7 @@ export const importFlags = {
     value: 'name',
     aliases: ['from-prefix', 'from-store-prefix'],
     defaultText: { en: '--cluster-name', zh: '同 --cluster-name' },
-    en: "folder in the other tool's bucket: --cluster-name of the Go etcd-ops, or --store-prefix of gardener",
+    en: "folder in the other tool's bucket, which the Go etcd-ops sets with --cluster-name, and gardener with --store-prefix",
     zh: '其中的目录：Go 版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
   }),
   layout: choice(['auto', 'seed', 'gardener'], {

@@ -20,7 +20,7 @@ export const exportPlanSchema = z.object({
       deltasTo: z.int().optional(),
       full: z.string(),
       revision: z.int(),
-      writesFull: z.boolean().describe('false: the target already has this full snapshot'),
+      writesFull: z.boolean().describe('false if the target already has this full snapshot'),
     }),
   ),
 });

@@ -111,7 +111,7 @@ function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void
   if (lowest <= upTo) return;
   throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: {
-      en: `The first full snapshot of timeline ${timeline} is at revision ${lowest}, and the other tools cannot restore the earlier revision ${upTo} from it`,
+      en: `The first full snapshot of timeline ${timeline} is at revision ${lowest}. The tools that read the export cannot restore the earlier revision ${upTo} from that snapshot`,
       zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始`,
     },
     remedy: (say) => ({

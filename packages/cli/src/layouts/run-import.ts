@@ -178,7 +178,7 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
     },
     cause: new Error('Damaged snapshots are skipped. The report lists each of them with the reason.'),
     remedy: {
-      en: 'All intact snapshots were imported. Keep the source until the retention policy would have deleted the skipped snapshots. `list` shows which revisions are missing.',
+      en: 'All intact snapshots were imported. Keep the source backups until the skipped snapshots are older than your retention period. `list` shows which revisions are missing.',
       zh: '所有完好的快照均已导入。在保留策略本应删除它们之前，请保留源；`list` 可显示缺少哪些 revision。',
     },
   });

@@ -37,7 +37,7 @@ export const alarmFlags = {
     ...fieldShowingDefault('deletionAlarm.pinMs'),
     off: { value: 0, field: 'deletionAlarm.pinsMax', to: 0 },
     section: 'alarm',
-    en: 'after a deletion alert, how long to keep (pin) the backup from just before the deletion; 0 creates no pin',
+    en: 'after a deletion alert, how long to protect (pin) the backup from just before the deletion against retention; 0 creates no pin',
     zh: '删除前的状态被固定的时长；0 表示不固定',
   }),
 };
@@ -85,7 +85,7 @@ export const notifyFlags = {
       en: 'every problem and event',
       zh: '所有问题与事件',
     },
-    en: 'events to send: problem, failure, gap, fork, proof, dead-letter, deletion',
+    en: 'kinds of event to send: problem, failure, gap (unrestorable revisions), fork (diverged history), proof (failed verification), dead-letter (unreadable task), deletion',
     zh: '要通知的事件：problem、failure、gap、fork、proof、dead-letter、deletion',
   }),
   notifyLanguage: choice(['en', 'zh'], {
@@ -109,7 +109,7 @@ export const notifyFlags = {
   notifyAttempts: count({
     section: 'notify',
     defaultText: shown('5'),
-    en: 'delivery attempts before an event is dropped; a notification about a problem is retried until it is delivered',
+    en: 'how often to try to send a one-time event before it is dropped; a notification about an ongoing problem is retried until it is delivered',
     zh: '放弃一个事件前的尝试次数；问题会一直重发，直到被接受',
   }),
   heartbeatUrl: text({

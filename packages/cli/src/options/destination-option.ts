@@ -7,7 +7,7 @@ export const destinationFlags = {
     section: 'repository',
     value: 'name',
     defaultText: { en: 'the primary store', zh: '主存储' },
-    en: 'use this copy of the backups: offsite-copy if `init` set it up, or the name of another copy that is recorded in the primary store',
+    en: 'use the copy of the backups with this name instead of the primary store. The copy that `init` sets up is named offsite-copy; other copies must be recorded in the primary store',
     zh: '使用备份的该副本：`init` 设置的 offsite-copy，或主存储中记录的复制目标',
   }),
 };

@@ -47,7 +47,7 @@ export const etcdAccessFlags = {
   insecureTransport: boolean({
     section: 'etcd',
     default: true,
-    en: "allow unencrypted connections; if false, http:// is refused, and endpoints without a scheme use https, verified by --cacert or the system's CAs",
+    en: "allow unencrypted connections. If false, http:// is refused, and endpoints without a scheme use https. The server's certificate is verified with --cacert or the system's CAs",
     zh: '未写协议且未提供证书时是否允许明文；false：未写协议的 endpoint 一律用 https（未给 --cacert 时用系统 CA 验证），http:// 会被拒绝',
   }),
   etcdUsername: text({

@@ -33,7 +33,7 @@ export const progressFlags = {
   progress: choice(['auto', 'plain', 'json', 'none'], {
     section: 'general',
     default: 'auto',
-    en: 'progress on standard error; auto: one updating line on a terminal, plain lines elsewhere',
+    en: 'how to show progress on standard error; `auto` shows one updating line on a terminal, and plain lines elsewhere',
     zh: '标准错误上的进度格式；auto：终端上为单行刷新，其他情况为逐行输出',
   }),
 };

@@ -35,7 +35,7 @@ const quotaBackendBytes: Flag<number | undefined> = {
     if (!(quota > 0 && quota < QUOTA_BYTES_MIN)) return undefined;
     const meant = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
     return {
-      en: `${origin} ${quota} is a number of bytes, which is too small for any database. Did you mean ${meant}?`,
+      en: `${origin} ${quota} is read as a number of bytes, which is too small for any database. Did you mean ${meant}?`,
       zh: `${origin} ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${meant}？`,
     };
   },

@@ -6,7 +6,7 @@ const hostFlag = {
     section: 'files',
     value: 'name',
     defaultText: { en: "this host's name", zh: '本机主机名' },
-    en: 'host that the files belong to',
+    en: 'name of the host that the backed-up files belong to',
     zh: '文件所属的主机',
   }),
 };
@@ -32,7 +32,7 @@ export const withFilesFlags = {
   sealFiles: boolean({
     section: 'files',
     notInFile: true,
-    en: 'only write the archive of --sealed-files, and exit; a systemd timer runs this as root',
+    en: 'only write the encrypted archive that --sealed-files names, and exit; a systemd timer runs this command as root',
     zh: '只写入 --sealed-files 后退出；由定时器以 root 运行',
   }),
   filesExclude: list({
@@ -44,7 +44,7 @@ export const withFilesFlags = {
   filesRecipients: list({
     section: 'files',
     value: 'recipients',
-    en: 'age public keys that encrypt the host files; required, and must differ from the keys of the etcd backups',
+    en: 'age public keys that encrypt the host files; they are required to back up host files, and must differ from the keys that encrypt the etcd backups',
     zh: '这些文件的 age 接收者，必须不同于备份本身的接收者；必填，因为文件总是加密存储',
   }),
   filesRecipientsFile: file({

@@ -59,7 +59,7 @@ export const initFlags = {
   role: choice(['host', 'workstation'], {
     notInFile: true,
     defaultText: { en: 'host if etcd runs here', zh: '运行着 etcd 的机器为 host' },
-    en: 'a host backs the cluster up; a workstation only reads its backups',
+    en: '`host` backs up the cluster; `workstation` only reads the backups',
     zh: 'host 负责备份集群；workstation 只记住备份的位置',
   }),
   startService: boolean({

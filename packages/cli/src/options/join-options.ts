@@ -11,12 +11,12 @@ export const joinFlags = {
     section: 'member',
     value: 'path',
     defaultText: { en: '/var/lib/etcd', zh: '/var/lib/etcd' },
-    en: "new member's data directory, for --start-files; may contain {name}",
+    en: "new member's data directory, for --start-files; {name} is the member name",
     zh: '新成员主机上的数据目录；{name} 代表成员名',
   }),
   memberConfig: file({
     section: 'member',
-    en: "a member's etcd.conf.yml, environment file or static pod, for settings that cannot be read from the cluster; may contain {name}",
+    en: "a member's etcd.conf.yml, environment file or static pod, for settings that the cluster does not report; {name} is the member name",
     zh: '成员的 etcd.conf.yml、环境变量文件或静态 Pod 清单，用于补全无法从集群得知的设置；{name} 代表成员名',
   }),
   clientUrls: list({

@@ -14,7 +14,7 @@ export const keysFlags = {
     section: 'keys',
     value: 'prefix',
     lineOnly: true,
-    en: 'all keys with this prefix; also `KEY --prefix`; empty: all keys',
+    en: "all keys with this prefix ('' for every key); `KEY --prefix` works too",
     zh: '以此开头的所有 key；也可写作 `KEY --prefix`；为空则表示全部 key',
   }),
 };
@@ -26,7 +26,7 @@ export const readMomentFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix', 'before-delete-namespace'],
-    en: "the revision just before this key's most recent deletion; without a value, uses the selected keys",
+    en: "the revision just before this key's most recent deletion; without a value, the deletion of the keys that you read",
     zh: '该 key 最近一次被删除之前的最后一个 revision；不带值时指所读取的 key',
   }),
 };

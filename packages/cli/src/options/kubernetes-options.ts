@@ -37,7 +37,7 @@ export const kubernetesFlags = {
     section: 'kubernetes',
     short: 'A',
     lineOnly: true,
-    en: 'objects in any namespace; as with -n and -l, the arguments are then kinds and names: deploy web, deploy/web',
+    en: 'objects in all namespaces. With this flag, -n or -l, the arguments are Kubernetes kinds and names, such as deploy web or deploy/web',
     zh: '所有命名空间中的对象；与 -n、-l 一样，使参数表示类型与名称：deploy web、deploy/web',
   }),
   registryPrefix: list({
@@ -57,7 +57,7 @@ export const encryptionAtRestFlags = {
   encryptionConfig: files({
     section: 'kubernetes',
     aliases: ['encryption-provider-config'],
-    en: 'EncryptionConfiguration of the API server, to read values encrypted at rest (aescbc, aesgcm, secretbox); list more files for retired keys',
+    en: 'EncryptionConfiguration of the API server, to read values encrypted at rest (aescbc, aesgcm, secretbox). To read values encrypted with retired keys, also list the older files',
     zh: 'API server 的 EncryptionConfiguration，用于读取静态加密的值（aescbc、aesgcm、secretbox）；其后的文件提供已停用的密钥',
   }),
 };

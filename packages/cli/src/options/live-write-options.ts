@@ -28,7 +28,7 @@ export const liveWriteFlags = {
   }),
   accept: list({
     value: 'risks',
-    en: 'restore despite the named risk. With encryption-key=<key name> or api-version, the API server may be unable to read an object, and then cannot list objects of that kind. With `address`, another Service now uses the same IP or node port',
+    en: 'restore despite the named risk. `encryption-key=<key name>` and `api-version` accept that the API server may be unable to read a restored object, and then cannot list objects of that kind. `address` accepts that another Service now uses the IP or node port of a restored Service',
     zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
   }),
   allowOtherCluster: boolean({
@@ -58,7 +58,7 @@ export const liveWriteFlags = {
   ...remoteReadFlags,
   nats: {
     ...remoteReadFlags.nats,
-    en: "URL of the fleet's NATS server, such as nats://host:4222; the fleet's restorer services then plan and write the changes. You need operator permissions (operator-ops), and those services need etcd credentials",
+    en: "URL of the fleet's NATS server, such as nats://host:4222; the fleet's restorer services then plan and write the changes. You need the permissions of the NATS user operator-ops, and those services need etcd credentials",
     zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
   },
   ...cacheFlags,

@@ -97,7 +97,7 @@ export const mirrorFlags = {
   }),
   delay: duration({
     default: '0s',
-    en: 'keep the target this far behind the source, so that you can stop a mistake before it arrives',
+    en: 'keep the target this far behind the source, so that you can stop a mistake from reaching the target',
     zh: '使目标落后这么久，以便在误操作到达之前拦截',
   }),
   comparePeriod: duration({
@@ -106,9 +106,9 @@ export const mirrorFlags = {
     zh: '比较全部 key 的间隔；比较时读取备份（或缓慢读取源），并缓慢读取目标；0s 表示不比较',
   }),
   leases: choice(['keep', 'none'], {
-    defaultText: { en: 'keep; none for a single run', zh: 'keep；单次运行为 none' },
-    en: 'keep: new leases with the same TTL, renewed by the mirror; none: keys without a lease',
-    zh: 'keep：以相同 TTL 新建租约并由镜像续期；none：key 不带租约',
+    defaultText: { en: '`keep`, or `none` for a single run', zh: 'keep；单次运行为 none' },
+    en: 'how to mirror keys that have a lease: `keep` attaches them to new leases with the same TTL, which the mirror renews; `none` writes them without a lease',
+    zh: '如何镜像带租约的 key：`keep` 以相同 TTL 新建租约并由镜像续期；`none` 写入的 key 不带租约',
   }),
   leaseUnknownTtl: duration({
     default: '60s',

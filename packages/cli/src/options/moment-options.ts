@@ -30,20 +30,20 @@ export const momentFlags = {
     section: 'point',
     behindAt: 'timeline',
     conflicts: others('revision'),
-    en: 'this revision; 184467@2 selects it in timeline 2',
+    en: 'use this revision; 184467@2 means revision 184467 in timeline (backup history) 2',
     zh: '恢复到该 revision；184467@2 指时间线 2 的 revision',
   }),
   time: time({
     section: 'point',
     conflicts: others('time'),
-    en: 'the last revision known to be no later than this time: 10m, "yesterday 14:00", 2026-11-20T06:00:00Z',
+    en: 'use the newest revision known to exist at this time, such as 10m (ago), "yesterday 14:00", 2026-11-20T06:00:00Z',
     zh: '恢复到不晚于该时间的最后一个 revision，如 10分钟前、“昨天 14:00” 或 2026-11-20T06:00:00Z',
   }),
   snapshot: text({
     section: 'point',
     value: 'name',
     conflicts: others('snapshot'),
-    en: 'a named backup, pin or full snapshot',
+    en: 'use this named backup, pin or full snapshot',
     zh: '已命名的备份或固定点，或全量备份的 key（见 list）',
   }),
   beforeDelete: text({
@@ -70,7 +70,7 @@ export const momentFlags = {
     en: 'the revision just before the latest deletion of this Kubernetes namespace, or of objects in it',
     zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),
-  timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
+  timeline: count({ section: 'point', value: 'number', en: 'timeline (backup history) to use', zh: '选择时间线' }),
   allowOlder: boolean({
     section: 'point',
     conflicts: MOMENTS,
@@ -103,13 +103,13 @@ export const changeFlags = {
   safeBump: boolean({
     section: 'change',
     conflicts: ['bump-revision'],
-    en: 'bump the revision beyond all that clients of the old cluster can have seen, and mark it compacted; the amount is estimated from the backups',
+    en: 'bump the revision above any that old clients may have seen, and mark older revisions compacted; the bump is estimated from the backups',
     zh: '根据已备份的历史计算足够大的提升值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
   }),
   leases: choice(['renew', 'keep', 'drop'], {
     section: 'change',
     default: 'renew',
-    en: 'renew: restart each lease with its full TTL; keep: use the remaining TTL of the last checkpoint; drop: remove the leases, so their keys never expire',
+    en: "`renew` restarts each lease with its full TTL, `keep` uses the remaining TTL from etcd's last lease checkpoint, and `drop` removes the leases, so that their keys never expire",
     zh: 'renew：每个租约重新获得完整 TTL；keep：保留 checkpoint 记录的剩余时间；drop：不保留租约，其 key 永不过期',
   }),
   leaseUnknownTtl: duration({
@@ -128,7 +128,7 @@ export const changeFlags = {
 export const keepPasswordFlag = texts({
   section: 'change',
   value: '[user=]file',
-  en: 'give root, or the named etcd user, the current password instead of the password in the backup; the current password is read from this file or restored data directory',
+  en: 'keep the current password of root, or of the named etcd user, instead of restoring the password in the backup. Give a file that contains the current password, or a restored data directory that has it',
   zh: '保存 root（或所指用户）当前密码的文件或已恢复的数据目录；该密码将取代备份中的密码',
 });
 

@@ -62,7 +62,7 @@ export const TASK_STEPS: Readonly<Record<string, LocalizedText>> = {
     zh: '请先用 `age-keygen -o FILE` 生成新密钥。',
   },
   'gc plan': {
-    en: 'You cannot delete a single backup. After `etcd-ops unpin NAME`, the retention policy applies to a named backup again. To erase a value, delete it in etcd, unpin the backups that contain it, and run `etcd-ops backup` and `etcd-ops gc apply --before latest`. ',
+    en: 'You cannot delete a single backup. To let the retention policy delete a named backup, run `etcd-ops unpin NAME`. To erase a value, delete it in etcd, unpin the backups that contain it, and run `etcd-ops backup` and `etcd-ops gc apply --before latest`. ',
     zh: '无法单独删除某一个备份。`etcd-ops unpin NAME` 把命名备份交由保留策略处理。要彻底清除某个值，请在 etcd 中删除它，对含有它的备份执行 unpin，再运行 `etcd-ops backup` 和 `etcd-ops gc apply --before latest`。',
   },
 };

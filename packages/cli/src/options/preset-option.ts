@@ -15,7 +15,7 @@ export const presetFlags = {
         maxBackups: String(RECOMMENDED.maxBackups),
       },
     },
-    en: 'recommended: daily full snapshots, zstd, 7 days of PITR; other settings override it',
+    en: '`recommended` sets daily full snapshots, zstd and 7 days of PITR; other flags override it',
     zh: 'recommended：每天一次 zstd 压缩的全量备份，一周内任意时间点可恢复；其他设置优先',
   }),
 };

@@ -12,7 +12,7 @@ export const rehearsalFlags = {
   proofCommand: text({
     section: 'daemon',
     value: 'command',
-    en: 'your own check to run against the etcd of the boot test, as with `verify --then`',
+    en: 'your own command to run against the temporary etcd that a scheduled test restore starts, as with `verify --then`',
     zh: '对该 etcd 运行的自定义检查，同 `verify --then`',
   }),
 };

@@ -55,8 +55,8 @@ export const repositoryFlags = {
       en: 'from the credentials, or AZURE_STORAGE_ACCOUNT',
       zh: '凭证中的账户，或 AZURE_STORAGE_ACCOUNT',
     },
-    en: 'ABS: storage account of the container',
-    zh: 'ABS：容器所属的存储账户',
+    en: 'storage account of the container, for Azure Blob Storage',
+    zh: 'Azure Blob Storage 容器所属的存储账户',
   }),
   storeAddressing: choice(['auto', 'path', 'host', 'cname'], {
     section: 'store',
@@ -82,11 +82,11 @@ export const repositoryFlags = {
     section: 'store',
     conflicts: ['store-credentials-file', 'store-profile'],
     defaultText: {
-      en: 'the environment variables AWS_*, ALICLOUD_*, AZURE_* or GOOGLE_APPLICATION_CREDENTIALS, else what the SDK finds',
+      en: 'the environment variables AWS_*, ALICLOUD_*, AZURE_* or GOOGLE_APPLICATION_CREDENTIALS, else the default credentials of the cloud SDK',
       zh: 'AWS_、ALICLOUD_、AZURE_ 或 GOOGLE_APPLICATION_CREDENTIALS，否则由 SDK 查找',
     },
-    en: 'directory of credentials, one file per value: accessKeyID, secretAccessKey (OSS: accessKeySecret); ABS: storageAccount, storageKey; GCS: serviceaccount.json',
-    zh: '凭证目录，每个值一个文件：accessKeyID、secretAccessKey（OSS：accessKeySecret）；ABS：storageAccount、storageKey；GCS：serviceaccount.json',
+    en: 'directory of credentials, with one file per value. S3 needs the files accessKeyID and secretAccessKey; OSS needs accessKeyID and accessKeySecret; Azure needs storageAccount and storageKey; Google needs serviceaccount.json',
+    zh: '凭证目录，每个值一个文件。S3 需要 accessKeyID 和 secretAccessKey；OSS 需要 accessKeyID 和 accessKeySecret；Azure 需要 storageAccount 和 storageKey；Google 需要 serviceaccount.json',
   }),
   storeCredentialsFile: file({
     section: 'store',
@@ -97,14 +97,14 @@ export const repositoryFlags = {
   storeProfile: text({
     section: 'store',
     value: 'name',
-    en: "profile in the SDK's configuration",
+    en: "profile to use from the cloud SDK's configuration files",
     zh: 'SDK 配置中的 profile',
   }),
   storeChecksums: choice(['auto', 'crc32', 'md5', 'none'], {
     section: 'store',
     default: 'auto',
-    en: 'S3: checksum for uploads; auto uses crc32 for Amazon, and a widely supported method for other servers',
-    zh: 'S3：上传时附带的校验和；auto 对 Amazon 使用 crc32，其他服务使用通用方式',
+    en: 'checksum for uploads to S3; `auto` uses crc32 for Amazon, and a widely supported method for other servers',
+    zh: '上传到 S3 时附带的校验和；auto 对 Amazon 使用 crc32，其他服务使用通用方式',
   }),
   // Read-only commands need this flag too. They write a marker that protects the backups in use, and a bucket policy may require encryption
   // for every write.
@@ -129,13 +129,13 @@ export const uploadFlags = {
   minChunkSize: bytes({
     section: 'upload',
     default: 5 * 1024 * 1024,
-    en: 'minimum part size, at least 5 MiB; smaller objects are uploaded whole',
+    en: 'minimum size of each part of a multipart upload, at least 5 MiB; smaller objects are uploaded whole',
     zh: '大对象分块上传的最小块，至少 5 MiB',
   }),
   maxParallelChunkUploads: count({
     section: 'upload',
     default: 5,
-    en: 'parts uploaded in parallel per object, all held in memory',
+    en: 'how many parts of one object to upload in parallel; all these parts are held in memory',
     zh: '单个对象并行上传的最大块数',
   }),
   uploadBandwidth: bytes({

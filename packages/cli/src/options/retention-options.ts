@@ -23,7 +23,7 @@ function keep(field: SpecField, period: { en: string; zh: string }) {
   return count({
     field,
     section: 'retention',
-    en: `for this many recent ${period.en} with backups, keep the latest full snapshot of each`,
+    en: `keep the latest full snapshot from each of this many recent ${period.en}; ${period.en} without backups are not counted`,
     zh: `保留最近若干个有备份的${period.zh}中每${period.zh}最新的一份全量备份`,
   });
 }
@@ -49,7 +49,7 @@ export const retentionFlags = {
       const why = whyNotCounted(options);
       return why && { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` };
     },
-    en: 'full snapshots that LimitBased keeps',
+    en: 'full snapshots to keep under the LimitBased policy',
     zh: 'LimitBased 最多保留多少份全量备份',
   }),
   keepLast: count({
@@ -102,7 +102,7 @@ export const lockFlags = {
   extendLocks: boolean({
     field: 'retention.extendLocks',
     section: 'retention',
-    en: 'in a bucket with Object Lock, keep each full snapshot locked as long as its deltas, and always keep the latest backup and all pinned backups locked',
+    en: 'in a bucket with Object Lock, extend the lock of each full snapshot until the locks of its deltas expire, and always keep the latest backup and all pinned backups locked',
     zh: '在已开启对象锁定的 bucket 中，让全量备份与其增量备份锁定得一样久，并持续锁定最新状态与 pin',
   }),
 };

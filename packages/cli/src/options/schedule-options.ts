@@ -51,7 +51,7 @@ export const scheduleFlags = {
   etcdKeepHistory: duration({
     field: 'compaction.keepMs',
     section: 'schedule',
-    defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
+    defaultText: { en: 'off, which leaves compaction to etcd or Kubernetes', zh: '关闭，由 etcd 或 Kubernetes 压缩' },
     en: "compact etcd's history once it is backed up and older than this",
     zh: '压缩 etcd 自身早于该时长且已备份的历史',
   }),
@@ -59,7 +59,7 @@ export const scheduleFlags = {
     field: 'compaction.keepRevisions',
     section: 'schedule',
     value: 'revisions',
-    defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
+    defaultText: { en: 'off, which leaves compaction to etcd or Kubernetes', zh: '关闭，由 etcd 或 Kubernetes 压缩' },
     en: "compact etcd's history once it is backed up, keeping this many of the latest revisions",
     zh: '压缩 etcd 自身已备份的历史，保留最新的这么多个 revision',
   }),
@@ -75,7 +75,7 @@ export const scheduleFlags = {
   clusterWitnesses: choice(['follower', 'free', 'off'], {
     ...fieldWithDefault('proof.witnesses'),
     section: 'schedule',
-    en: 'which hashes to record from etcd to verify the backups. `free` records only the hashes that etcd computes during compaction (3.5.5 and later). `follower` also requests a hash from a follower if etcd has computed none. It does so at most once an hour, and only in clusters of three or more members. `off` records none',
+    en: 'which hashes to record from etcd to verify the backups. `free` records only the hashes that etcd computes during compaction (3.5.5 and later). `follower` also requests a hash from a follower if etcd has computed none. Such a request is sent at most once an hour, and only in clusters of three or more members. `off` records none',
     zh: '验证备份时向成员请求哪些哈希：free：仅压缩留下的哈希（etcd 3.5.5 起）；follower：没有时可由三成员以上集群的一个 follower 计算，每小时至多一次；off：不询问',
   }),
   mergeDeltas: boolean({

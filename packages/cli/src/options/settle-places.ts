@@ -87,7 +87,7 @@ function settleAccount(options: ResolvedOptions['options'], { account, endpoint 
   const given = options[`${store}Account`];
   if (typeof given === 'string' && given !== account) {
     throw new ValueError({
-      en: `The location names the account ${account}, but the account is set to ${given}. Correct one of them.`,
+      en: `The bucket URL names the account ${account}, but the storage account is set to ${given}. Correct one of them.`,
       zh: `其中的账户是 ${account}，而账户已设为 ${given}；请更正其中之一。`,
     });
   }
@@ -121,7 +121,7 @@ function twoFolders(text: string): ValueError {
 
 function otherAccount(account: string): ValueError {
   return new ValueError({
-    en: `This bucket uses the connection settings of --bucket. If both buckets are in this account, add --store-account ${account}.`,
+    en: `This bucket uses the connection settings of --bucket. If both buckets are in the storage account ${account}, add --store-account ${account}.`,
     zh: `该 bucket 使用 --bucket 的连接设置；若二者都在此账户中，请给出 --store-account ${account}。`,
   });
 }

@@ -4,7 +4,7 @@ import type { OptionsOf } from './define-command.ts';
 export const sshFlags = {
   ssh: list({
     value: 'user@host',
-    en: 'run the steps with ssh and sudo; other hosts are detected, or named as member=user@host',
+    en: 'run the steps on the etcd hosts with ssh and sudo. Give one login; other hosts are detected, or add member=user@host',
     zh: '通过 ssh 与 sudo 完成各主机上的步骤；其他主机会自动找到，也可写作 成员=user@host',
   }),
   sudoPasswordFile: file({

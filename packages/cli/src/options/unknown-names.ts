@@ -10,7 +10,10 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
   if (name.startsWith('-')) {
     return new UsageError([
       {
-        message: { en: `The flag ${name} comes before the command`, zh: `${name} 写在了子命令之前` },
+        message: {
+          en: `The flag ${name} comes before the command, but must come after it`,
+          zh: `${name} 写在了子命令之前`,
+        },
         remedy: {
           en: 'Put the command first: etcd-ops <command> [flags]. `etcd-ops help all` lists the commands.',
           zh: '请先写子命令：etcd-ops <子命令> [参数]；`etcd-ops help all` 列出全部子命令。',

@@ -2,7 +2,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { unneeded } from './flag.ts';
 
 const NO_EMBEDDED_ETCD: LocalizedText = {
-  en: 'changes are written directly into the database file, so no embedded etcd is started',
+  en: 'a restore writes the changes directly into the database file, so no embedded etcd is started',
   zh: '增量直接写入数据库文件，不启动嵌入式 etcd',
 };
 const NO_CHUNKS: LocalizedText = { en: 'restore uploads nothing', zh: '恢复不上传任何内容' };

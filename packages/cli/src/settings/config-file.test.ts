@@ -86,12 +86,12 @@ bucket:
     expect(
       problems.map(({ message, remedy }) => `${localize(message, 'en')} | ${localize(remedy ?? '', 'en')}`),
     ).toEqual([
-      'bukket (etcd-ops.yaml, line 2) is not a setting of any command | Did you mean bucket? Keys are the names of flags without the dashes.',
+      'bukket (etcd-ops.yaml, line 2) is not a setting of any command | Did you mean bucket? Each key in the file must be the name of a flag, without the leading dashes.',
       'max-backups (etcd-ops.yaml, line 3) is "many", which is not valid | A whole number is needed.',
       'cluster-name (etcd-ops.yaml, line 4) must have exactly one value | Write cluster-name: <name>.',
-      'etcd-password (etcd-ops.yaml, line 5) is not allowed in a file | Use etcd-password-file, a file that only the owner can read.',
-      'dataDir (etcd-ops.yaml, line 7) is not a setting of etcd-ops snapshot | Keys are the names of flags without the dashes.',
-      'schedule is set twice, at etcd-ops.yaml, line 8 and etcd-ops.yaml, line 9 | Keep one of them.',
+      'etcd-password (etcd-ops.yaml, line 5) is not allowed in a file | Put the password in a file that only its owner can read, and set etcd-password-file to that path.',
+      'dataDir (etcd-ops.yaml, line 7) is not a setting of etcd-ops snapshot | Each key in the file must be the name of a flag, without the leading dashes.',
+      'schedule is set twice, at etcd-ops.yaml, line 8 and etcd-ops.yaml, line 9 | Remove one of the two lines.',
       'bucket (etcd-ops.yaml, line 10) must have exactly one value | Write bucket: <path>.',
     ]);
   });

@@ -186,7 +186,7 @@ class SectionReader {
             en: `${key} is set twice, at ${first} and ${where}`,
             zh: `${key} 设置了两次：${first} 与 ${where}`,
           },
-          remedy: { en: 'Keep one of them.', zh: '请只保留一处。' },
+          remedy: { en: 'Remove one of the two lines.', zh: '请只保留一处。' },
         });
         continue;
       }
@@ -209,7 +209,7 @@ class SectionReader {
         remedy:
           named.name === 'etcd-password'
             ? {
-                en: 'Use etcd-password-file, a file that only the owner can read.',
+                en: 'Put the password in a file that only its owner can read, and set etcd-password-file to that path.',
                 zh: '请用 etcd-password-file 指定一个只有属主可读的文件。',
               }
             : {
@@ -250,7 +250,7 @@ class SectionReader {
         zh: `${key}（${where}）不是${owner === undefined ? '任何子命令' : ` ${owner} `}的设置`,
       },
       remedy: {
-        en: `${suggestion.en}Keys are the names of flags without the dashes.`,
+        en: `${suggestion.en}Each key in the file must be the name of a flag, without the leading dashes.`,
         zh: `${suggestion.zh}键名即去掉横线的参数名。`,
       },
     };
@@ -270,7 +270,7 @@ function claimant(command: Command, key: string, texts: readonly string[] = []):
 function notYaml(name: string, { line, code, problem }: YamlFault): LocalizedText {
   if (code === 'MULTIPLE_DOCS') {
     return {
-      en: `${name}, line ${line}: a second document begins here, after ---; a file can contain only one`,
+      en: `${name}, line ${line}: a second document begins here, after ---; a file can contain only one YAML document`,
       zh: `${name} 第 ${line} 行：--- 之后是第二个文档；一个文件只能有一个`,
     };
   }

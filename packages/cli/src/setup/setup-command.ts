@@ -16,7 +16,7 @@ export const setupCommand = defineCommand({
     { command: 'etcd-ops setup', en: 'prepare for offline use while the network is available', zh: '联网时提前准备' },
     {
       command: 'etcd-ops setup -o json',
-      en: 'show which programs are used, for scripts',
+      en: 'print the programs in use as JSON',
       zh: '显示将使用的程序，JSON 输出',
     },
     {

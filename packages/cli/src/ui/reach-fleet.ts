@@ -81,6 +81,6 @@ const USER_WITHOUT_ENDPOINTS = {
   zh: '页面仅显示备份：与 --nats 同用时，--write-username 需要 --endpoints',
 };
 const WRITES_NOT_PERMITTED = {
-  en: 'the console shows only backups: this NATS user has no permission to request writes; use operator-ops, or pass --endpoints',
+  en: 'the console shows only backups: this NATS user has no permission to request writes; connect as the NATS user operator-ops, or pass --endpoints',
   zh: '页面仅显示备份：该 NATS 用户无权请求写入；请改用 operator-ops，或指定 --endpoints',
 };

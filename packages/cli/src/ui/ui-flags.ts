@@ -37,7 +37,7 @@ export const uiFlags = {
   ...writeClustersFlag,
   ...kubeconfigFlags({
     conflicts: ['nats'],
-    en: 'let the undelete page also restore through the API server of this kubeconfig; writing needs --allow-writes',
+    en: 'let the undelete page also restore objects through the Kubernetes API server in this kubeconfig; writing needs --allow-writes',
     zh: '让找回页面也能通过该 kubeconfig 的 API server 恢复；指定 --allow-writes 时才会写入',
   }),
   ...fileSourceFlags,
@@ -49,7 +49,7 @@ export const uiFlags = {
   ...adoptingFlags,
   stateDir: directory({
     section: 'source',
-    en: 'state directory of a running daemon: shows all its clusters',
+    en: 'show all clusters of the running daemon with this state directory',
     zh: '正在运行的守护进程的状态目录：显示其全部集群',
     defaultText: { en: 'the daemon that backs up to --bucket', zh: '在 --bucket 旁运行的守护进程' },
   }),

@@ -45,7 +45,7 @@ function printLink(link: string, flags: readonly string[] | undefined): void {
   if (flags === undefined) return;
   const another = shellLine(['etcd-ops', 'ui', ...flags]);
   say({
-    en: `Open this link in a browser on this machine. It works once; \`${another}\` opens another console.`,
+    en: `Open this link in a browser on this machine. It works once. For a new link, start another console with \`${another}\`.`,
     zh: `请在本机浏览器中打开此链接。链接仅可使用一次；\`${another}\` 可另开一个控制台。`,
   });
 }

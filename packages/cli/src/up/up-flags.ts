@@ -24,7 +24,7 @@ export const upFlags = {
   stateDir: directory({
     section: 'daemon',
     defaultText: {
-      en: 'stateDir in the file, else <bucket>/.etcd-ops/up',
+      en: '`stateDir` in the configuration file, else <bucket>/.etcd-ops/up',
       zh: '文件中的 stateDir，否则为 <bucket>/.etcd-ops/up',
     },
     en: 'data directory of the private NATS server',
@@ -34,7 +34,7 @@ export const upFlags = {
     section: 'daemon',
     form: 'ascii',
     value: 'host:port',
-    defaultText: { en: 'http in the file, else 127.0.0.1:0', zh: '文件中的 http 或 127.0.0.1:0' },
+    defaultText: { en: '`http` in the configuration file, else 127.0.0.1:0', zh: '文件中的 http 或 127.0.0.1:0' },
     en: 'address for /livez, /readyz and /metrics',
     zh: '/livez、/readyz 和 /metrics 的监听地址',
   }),
