@@ -60,7 +60,7 @@ export async function pinFull(
     const flags = [...label, ...(until === undefined ? [] : ['--until', until]), '--cluster-name', cluster];
     throw new EtcdOpsError(cause.code, {
       message: {
-        en: `The backup ${point} is stored, but its pin was not confirmed: ${cause.message}`,
+        en: `The backup ${point} is stored, but its pin, which protects it from automatic deletion, was not confirmed: ${cause.message}`,
         zh: `备份 ${point} 已保存，但其固定未得到确认：${cause.message}`,
       },
       remedy: (say) => ({

@@ -60,7 +60,7 @@ export async function takeFull(
           zh: `${cluster} 之前的全量备份未能及时结束，因此没有开始新的备份`,
         },
         remedy: (say) => ({
-          en: `Run ${say.command('status')} to see whether an uploader is running, and its last error.`,
+          en: `Run ${say.command('status')} to see whether the uploader service is running, and which error it reported most recently.`,
           zh: `请查看 ${say.command('status')}：它会显示 uploader 是否在运行及其最近的错误。`,
         }),
       });

@@ -161,7 +161,7 @@ export class LocalReads implements Reads {
     if (now === undefined) {
       throw new EtcdOpsError('USAGE', {
         message: {
-          en: 'The request for a plan needs the field `now`, a later point in time to compare with',
+          en: 'The request for an undelete plan needs the field `now`, which names a later point in time to compare with',
           zh: '生成计划需要 `now`：一个用于比较的更晚的时间点',
         },
       });

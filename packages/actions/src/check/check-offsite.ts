@@ -73,7 +73,7 @@ export function untestedDestinations({ record }: BackupFacts, tested: OffsiteSto
     .filter(({ name }) => name !== tested?.name)
     .map(({ name }) => {
       const why = {
-        en: `${name} was not tested, because this machine is not set up to read it; to test that store, run check with its --bucket`,
+        en: `the secondary store ${name} was not tested, because this machine is not set up to read it; to test that store, run the check command with --bucket set to that store`,
         zh: `本机未设置对 ${name} 的访问，因此未检查；请用它的 --bucket 运行 check`,
       };
       return skip({ ...ABOUT, why });

@@ -165,7 +165,7 @@ const OBSERVATIONS: Partial<
     const ageMs = credibleAgeMs(proven.timeMs, nowMs);
     const when = ageMs === undefined ? { en: 'at a date in the future', zh: '日期在未来' } : ago(ageMs);
     const why = {
-      en: `the chain of ${proven.full} passed up to revision ${formatCount(proven.to)}, ${when.en}`,
+      en: `the snapshot ${proven.full} with its deltas passed up to revision ${formatCount(proven.to)}, ${when.en}`,
       zh: `${proven.full} 的备份链已验证到 revision ${formatCount(proven.to)}，${when.zh}`,
     };
     return { level: ageMs === undefined ? unproven : ok, why };
@@ -189,7 +189,7 @@ function ago(ageMs: number | undefined): LocalizedText {
 
 /** Returns the finding for a store that cannot be read, so that the state of the backups is unknown. */
 export function unknownBackups(error: EtcdOpsError): CheckFinding {
-  const why = { en: `they cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
+  const why = { en: `the backups cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
   return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
 }
 
@@ -210,7 +210,7 @@ export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
         zh: `${formatTime(at)} 的删除 ${id} 触发了告警`,
       },
       remedy: (say) => ({
-        en: `${say.command('deleted')} shows the deletion, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. ${say.command('unpin', pin)} clears the alarm.`,
+        en: `${say.command('deleted')} shows the deletion, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. If the deletion was intended, ${say.command('unpin', pin)} clears the alarm.`,
         zh: `${say.command('deleted')} 可查看，${say.command('undelete', '--deletion', accidentId(id))} 可找回。${say.command('unpin', pin)} 可消除此项。`,
       }),
       code: 'DELETION_ALARM',

@@ -26,7 +26,7 @@ const OTHER_STORE = {
 };
 
 export const WITHOUT_CONDITIONS = {
-  en: 'Standby daemons are safe to use with this store, because their election does not need conditional writes. Run init on one host at a time, and do not start a second daemon without --standby.',
+  en: 'Standby daemons are safe to use with this store, because choosing the active daemon does not need conditional writes. Run the init command on one host at a time, and do not start a second daemon without --standby.',
   zh: '备用守护进程是安全的，因为选举不依赖条件写入。请逐台主机运行 init，并且不要启动不带 --standby 的第二个守护进程。',
 };
 
@@ -38,7 +38,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   replace: {
     what: { en: 'replacing an object', zh: '覆盖对象' },
     breaks: {
-      en: 'daemon leases expire too early, and so does the protection of backups that are in use',
+      en: 'a running daemon can be mistaken for a stopped one, and backups that are in use can lose their protection from deletion',
       zh: '守护进程的租约和保护使用中备份的 hold 会提前过期',
     },
     advice: {
@@ -57,13 +57,13 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   listing: {
     what: { en: 'listing of new objects', zh: '列出新对象' },
     breaks: {
-      en: 'a restore misses the newest backups, and retention misses new pins',
+      en: 'a restore misses the newest backups, and retention can delete backups that were just pinned (marked to be kept)',
       zh: '恢复会漏掉最新的备份，保留策略会漏掉新的固定点',
     },
   },
   deletion: {
     what: { en: 'deletion', zh: '删除对象' },
-    breaks: { en: 'retention frees no space, and unpin fails', zh: '保留策略无法释放空间，unpin 会失败' },
+    breaks: { en: 'retention frees no space, and the unpin command fails', zh: '保留策略无法释放空间，unpin 会失败' },
     advice: {
       en: 'Give the credentials permission to delete objects, or remove old backups by other means.',
       zh: '请授予凭证删除权限，或用其他方式删除旧备份。',
@@ -143,5 +143,5 @@ function judgeBehaviour(result: BehaviourResult): CheckFinding {
 function reasonOf({ seen, lacks }: BehaviourResult): LocalizedText | undefined {
   if (lacks === undefined) return seen instanceof EtcdOpsError ? failureLine(seen) : seen;
   const { what } = BEHAVIOURS[lacks];
-  return { en: `not tried, because it needs ${what.en}`, zh: `未尝试，因为它依赖“${what.zh}”` };
+  return { en: `not tried, because this test depends on "${what.en}"`, zh: `未尝试，因为它依赖“${what.zh}”` };
 }

@@ -45,7 +45,7 @@ const CASES: [string, Partial<EtcdFacts>, string, CheckLevel, RegExp][] = [
     of({ status: { raftIndex: 9_000n, raftAppliedIndex: 9_000n } }, {}),
     'lag',
     'warn',
-    /8950 entries/,
+    /8950 raft entries/,
   ],
   [
     'a member without a leader',
@@ -76,7 +76,13 @@ const CASES: [string, Partial<EtcdFacts>, string, CheckLevel, RegExp][] = [
     /prevents other members from joining/,
   ],
   ['no list of members', changed({ members: [], listFailure: denied }), 'members', 'skip', /permission denied/],
-  ['a member with fewer revisions', of({}, {}, { status: { revision: 2 } }), 'data', 'fail', /m3: it is at revision 2/],
+  [
+    'a member with fewer revisions',
+    of({}, {}, { status: { revision: 2 } }),
+    'data',
+    'fail',
+    /m3: at the same raft index, it is at revision 2/,
+  ],
   ['a comparison that failed', of(sound, sound, { hashFailure: failed }), 'data', 'skip', /m3: HashKV failed/],
   ['a database that is almost full', of({ quotaBytes: 2_500_000 }), 'space', 'warn', /80 %/],
   ['an alarm', alarm(2n, 'NOSPACE'), 'alarms', 'fail', /NOSPACE at m2/],
@@ -88,7 +94,7 @@ const CASES: [string, Partial<EtcdFacts>, string, CheckLevel, RegExp][] = [
   ['rights that cannot be tried', { rights: failed }, 'rights', 'skip', /no answer/],
   ['a clock that is off', clock(20_000), 'clock', 'warn', /20.* ahead of/],
   ['a clock that is wrong', clock(-200_000), 'clock', 'fail', /behind/],
-  ['a clock that is not told', clock(undefined), 'clock', 'skip', /time is unknown/],
+  ['a clock that is not told', clock(undefined), 'clock', 'skip', /time on that clock is unknown/],
 ];
 
 test.each(CASES)('%s', (_name, facts, id, level, why) => {

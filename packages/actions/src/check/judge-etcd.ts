@@ -145,7 +145,7 @@ function judgeLag(cluster: Assessment): CheckFinding {
   return warn({
     ...about,
     why: {
-      en: `${late.endpoint} is not up to date, and has ${late.lag} entries still to apply`,
+      en: `${late.endpoint} is not up to date, and has ${late.lag} raft entries still to apply`,
       zh: `${late.endpoint} 的数据未跟上，还有 ${late.lag} 条日志待应用`,
     },
     remedy: {
@@ -187,7 +187,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   const words = missing.map(({ word }) => word);
   if (missing.every(({ isConnected }) => isConnected === true)) {
     const why = {
-      en: `${words.join(', ')} cannot be reached from here, but the other members are connected to them`,
+      en: `${words.join(', ')} cannot be reached from here, but can be reached by the other members`,
       zh: `无法从本机访问 ${words.join('、')}，但其他成员与其保持连接`,
     };
     return skip({ ...about, why });
@@ -196,7 +196,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   return warn({
     ...about,
     why: {
-      en: `${missing.length} of ${members.length} did not answer at any endpoint: ${words.join(', ')}`,
+      en: `${missing.length} of ${members.length} members did not answer at any endpoint: ${words.join(', ')}`,
       zh: `${members.length} 个成员中有 ${missing.length} 个未在任何 endpoint 上响应：${words.join('、')}`,
     },
     remedy: isLost
@@ -232,7 +232,7 @@ function judgeAlarms(cluster: Assessment): CheckFinding {
   const { alarms, facts } = cluster;
   if (facts.failure !== undefined) {
     const { en, zh } = findingOfFailure(facts.failure).why;
-    return skip({ ...about, why: { en: `they cannot be read: ${en}`, zh: `无法读取：${zh}` } });
+    return skip({ ...about, why: { en: `the alarms cannot be read: ${en}`, zh: `无法读取：${zh}` } });
   }
   if (alarms.length === 0) return ok({ ...about, why: { en: 'none', zh: '无' } });
   const isCorrupt = alarms.some(({ kind }) => kind === 'CORRUPT');
@@ -253,7 +253,7 @@ function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
   const about = { id: 'etcd.rights', what: { en: 'permissions', zh: '权限' } };
   if (!Array.isArray(rights)) {
     const { en, zh } = findingOfFailure(rights).why;
-    return [skip({ ...about, why: { en: `they could not be checked: ${en}`, zh: `无法检查：${zh}` } })];
+    return [skip({ ...about, why: { en: `the permissions could not be checked: ${en}`, zh: `无法检查：${zh}` } })];
   }
   if (rights.length === 0) {
     const why = { en: 'read, watch, leases, snapshot, HashKV, status', zh: '读取、watch、租约、快照、HashKV、状态' };

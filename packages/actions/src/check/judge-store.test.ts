@@ -123,7 +123,7 @@ const CASES: [string, Partial<StoreFacts>, string, CheckLevel, RegExp][] = [
   ['no settings at all', { bucket: denied }, 'store.settings', 'skip', /AccessDenied/],
   ['a clock that is off', { probe: probe({ clockAheadMs: 10_000 }) }, 'store.clock', 'warn', /ahead/],
   ['a clock that is wrong', { bucket: bucket({ clockAheadMs: -900_000 }) }, 'store.clock', 'fail', /behind/],
-  ['no clock', { probe: undefined }, 'store.clock', 'skip', /time is unknown/],
+  ['no clock', { probe: undefined }, 'store.clock', 'skip', /time on that clock is unknown/],
 ];
 
 test.each(CASES)('%s', (_name, facts, id, level, why) => {

@@ -171,7 +171,7 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   return warn({
     ...about,
     why: {
-      en: 'the store ignores the condition that an object must not exist yet, so etcd-ops checks for the object before each upload instead',
+      en: 'the store ignores the condition that an upload must not overwrite an existing object, so etcd-ops checks whether the object exists before each upload',
       zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
     },
     remedy: WITHOUT_CONDITIONS,
@@ -236,7 +236,7 @@ function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckF
       skip({
         id: 'store.settings',
         what: { en: 'settings of the bucket', zh: '存储桶设置' },
-        why: { en: `they cannot be read: ${bucket.message}`, zh: `无法读取（${bucket.message}）` },
+        why: { en: `the settings cannot be read: ${bucket.message}`, zh: `无法读取（${bucket.message}）` },
       }),
     ];
   }
@@ -272,7 +272,7 @@ function judgeVersioning(
         zh: '已开启，但没有生命周期规则会移除全部旧版本，因此保留策略无法释放空间，存储桶会一直增长',
       },
       remedy: {
-        en: 'Add a rule that removes older versions, for example after 30 days: deploy/buckets/README.md.',
+        en: 'Add a lifecycle rule to the bucket that removes older versions of objects, for example after 30 days. See deploy/buckets/README.md.',
         zh: '请添加一条移除旧版本的规则，例如 30 天后移除，见 deploy/buckets/README.zh.md。',
       },
       code: 'STORE_UNSAFE',
@@ -284,7 +284,7 @@ function judgeVersioning(
       zh: '已开启：被删除或覆盖的对象会作为旧版本保留并产生费用，直到生命周期规则将其移除',
     },
     off: { en: 'off', zh: '未开启' },
-    suspended: { en: 'suspended: existing older versions remain', zh: '已暂停：已有的旧版本仍保留' },
+    suspended: { en: 'suspended: the existing older versions of objects remain', zh: '已暂停：已有的旧版本仍保留' },
   }[versioning];
   return ok({ ...about, why });
 }
@@ -354,11 +354,11 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
         fail({
           ...about,
           why: {
-            en: `${name} deletes objects ${expires.en}: it removes full snapshots before the deltas that need them, and an idle cluster loses all its backups`,
+            en: `${name} deletes objects ${expires.en}. The rule removes full snapshots before the incremental backups that depend on them, and an idle cluster loses all its backups`,
             zh: `规则 ${JSON.stringify(rule.id)} 会在 ${expires.zh}删除对象：全量备份会先于依赖它的增量备份被删除，没有变更的集群将失去全部备份`,
           },
           remedy: (say) => ({
-            en: `Remove the rule, and let retention delete old backups (${say.command('gc', 'plan')}).`,
+            en: `Remove the lifecycle rule, and let the retention policy of etcd-ops delete old backups (${say.command('gc', 'plan')}).`,
             zh: `请删除该规则，改由保留策略删除旧备份（${say.command('gc', 'plan')}）。`,
           }),
           code: 'STORE_UNSAFE',

@@ -43,7 +43,7 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   const revision = formatCount(newest.to);
   if (newest.untilMs === undefined) {
     const why = {
-      en: `restoring the newest revision, ${revision}, needs objects that are not locked`,
+      en: `restoring the newest revision, ${revision}, needs backup files that are not locked against deletion`,
       zh: `最新的 revision ${revision} 所需的部分对象未被锁定`,
     };
     return [warn({ ...about, why, remedy: EXTEND, code: 'BACKUP_STALE' })];
@@ -51,7 +51,7 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   const until = shown(newest.untilMs);
   const older = describeOlderRanges(ranges);
   const why = {
-    en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a user with a special permission can remove these locks' : ''}`,
+    en: `revision ${revision} is protected until ${until}${older.en}${isLiftable ? '; a user with a special permission can remove these locks' : ''}`,
     zh: `revision ${revision} 保护至 ${until}${older.zh}${isLiftable ? '；拥有特殊权限者可解除这些锁定' : ''}`,
   };
   // Unless locks are extended, a full snapshot's lock expires before the locks of the deltas that follow it. The deltas are locked until
@@ -59,7 +59,10 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   const isShort = newest.couldBeMs !== undefined && newest.untilMs - nowMs < (newest.couldBeMs - nowMs) / 2;
   if (!isShort) return [ok({ ...about, why })];
   const newer = shown(newest.couldBeMs!);
-  const short = { en: `${why.en}; its deltas are locked until ${newer}`, zh: `${why.zh}；而其增量备份锁定至 ${newer}` };
+  const short = {
+    en: `${why.en}; only the incremental backups for revision ${revision} are locked longer, until ${newer}`,
+    zh: `${why.zh}；而其增量备份锁定至 ${newer}`,
+  };
   return [warn({ ...about, why: short, remedy: EXTEND, code: 'BACKUP_STALE' })];
 }
 
@@ -82,7 +85,7 @@ function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
     return { en: `, as are all revisions from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
   }
   return {
-    en: `; all revisions from ${from} on at least until ${until}`,
+    en: `; all revisions from ${from} on are protected at least until ${until}`,
     zh: `；自 ${from} 起的 revision 至少保护至 ${until}`,
   };
 }

@@ -83,7 +83,7 @@ export async function applyCutoff(
   }
   throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
     message: {
-      en: 'Backups that still contain the history to be removed keep arriving in the store, so nothing was removed',
+      en: 'New backups keep arriving in the store, and they still contain the history that you want to remove, so nothing was removed',
       zh: '含有旧历史的新备份不断写入，因此没有删除任何内容',
     },
     remedy: { en: 'Compact etcd, and run this command again.', zh: '请先压缩 etcd，再重新执行本命令。' },
@@ -122,11 +122,11 @@ async function requireAgreement(
   if (diverged === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `${diverged.keys.join(' and ')} have diverged histories, so nothing was removed`,
+      en: `The incremental backups ${diverged.keys.join(' and ')} have diverged histories, so nothing was removed`,
       zh: `${diverged.keys.join(' 与 ')} 不一致，因此没有删除任何内容`,
     },
     remedy: {
-      en: 'Choose a point in time that is later than both of these deltas.',
+      en: 'Choose a point in time that is later than both of these incremental backups.',
       zh: '请指定这两个增量备份之后的时间点。',
     },
   });

@@ -112,11 +112,11 @@ function durationOf(text: string): number {
 function noHistory(compactAt: number, { revision, timeline }: RestorePlan): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: {
-      en: `No backup chain of timeline ${timeline} has the complete history from revision ${compactAt} to ${revision}`,
+      en: `In timeline ${timeline}, no full snapshot with its incremental backups has the complete history from revision ${compactAt} to ${revision}`,
       zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份`,
     },
     remedy: {
-      en: 'Choose a shorter history to keep. `list` shows the full snapshots and the revision at which each was compacted.',
+      en: 'Keep less history, with a smaller --keep-history. `list` shows the full snapshots and the revision at which each was compacted.',
       zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。',
     },
   });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 
 export const compactResultSchema = z.object({
-  base: z.string().describe('the original full snapshot, and how many deltas were applied to it'),
-  deltas: z.int().describe('the original full snapshot, and how many deltas were applied to it'),
+  base: z.string().describe('the original full snapshot'),
+  deltas: z.int().describe('how many deltas were applied to the original full snapshot'),
   rowsKept: z.int(),
   rowsDropped: z.int(),
   bytesBefore: z.int(),

@@ -66,7 +66,7 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
   if (choices.length <= 1) return reaching[0] && { timeline: reaching[0].timeline, revision };
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `Several timelines have reached revision ${revision}, so that number can refer to different states of the cluster`,
+      en: `Several timelines (separate backup histories) have reached revision ${revision}, so that number can refer to different states of the cluster`,
       zh: `有多条时间线到达过 revision ${revision}`,
     },
     remedy: {

@@ -108,10 +108,10 @@ export function shown({ id, name, endpoint }: MemberView): string {
 function skipReason(member: MemberView, isFull: boolean, limits: DefragLimits): string | undefined {
   const bytes = reclaimableBytes(member);
   const bytesMin = isFull ? Math.min(NOSPACE_RECLAIM_BYTES_MIN, limits.reclaimBytesMin) : limits.reclaimBytesMin;
-  if (bytes < bytesMin) return `would gain ${bytes} bytes, less than ${bytesMin}`;
+  if (bytes < bytesMin) return `would gain ${bytes} bytes, less than the minimum of ${bytesMin}`;
   const ratio = bytes / (member.status?.dbBytes ?? bytes);
   if (!isFull && ratio < limits.reclaimRatioMin) {
-    return `would gain ${(ratio * 100).toFixed(1)} % of its file, less than ${(limits.reclaimRatioMin * 100).toFixed(1)} %`;
+    return `would gain ${(ratio * 100).toFixed(1)} % of its file, less than the minimum of ${(limits.reclaimRatioMin * 100).toFixed(1)} %`;
   }
   return undefined;
 }

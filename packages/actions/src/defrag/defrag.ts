@@ -209,7 +209,7 @@ class DefragRun {
   async #moveLeader(from: MemberView, to: MemberView): Promise<void> {
     // Leadership is moved away from each member at most once. If the member becomes the leader again, the cluster has some other problem.
     if (this.#leaderMoves.some((move) => move.from === shown(from))) {
-      throw this.#refused([`the leadership came back to ${shown(from)}`]);
+      throw this.#refused([`the leadership came back to ${shown(from)} after it had been moved away`]);
     }
     this.#options.onProgress?.({
       en: `moving the leadership from ${shown(from)} to ${shown(to)}`,

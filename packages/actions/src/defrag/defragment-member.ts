@@ -26,7 +26,7 @@ export async function defragmentMember(
       },
       // The changelogs of etcd 3.4.35 and 3.5.17 list the fix for the crash that this remedy mentions.
       remedy: {
-        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure. After the restart, run this command again. Alternatively, increase --quota-backend-bytes instead of defragmenting. That needs no disk space for a second copy of the database.`,
+        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because etcd versions before 3.4.35 and 3.5.17 crash after this failure. After the restart, run this command again. Alternatively, increase --quota-backend-bytes instead of defragmenting. That needs no disk space for a second copy of the database.`,
         zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,

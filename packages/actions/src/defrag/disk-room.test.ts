@@ -63,8 +63,8 @@ test.for<[string, MemberDisk, boolean, string]>([
   ['at the quota', { kind: 'measured', data: roomOf(20) }, true, 'fits'],
   ['at the quota, on a smaller disk', { kind: 'measured', data: roomOf(19) }, true, 'needs 20 MB'],
   ['with the log elsewhere', { kind: 'measured', data: roomOf(20), wal: roomOf(1) }, false, 'fits'],
-  ['on a disk that is guessed', { kind: 'not-found', guess: roomOf(37) }, false, 'which is a guess'],
-  ['beside a closed disk', { kind: 'unmeasurable', path: '/data', guess: roomOf(37) }, false, 'which is a guess'],
+  ['on a disk that is guessed', { kind: 'not-found', guess: roomOf(37) }, false, 'that path is a guess'],
+  ['beside a closed disk', { kind: 'unmeasurable', path: '/data', guess: roomOf(37) }, false, 'that path is a guess'],
   ['on a disk that cannot be measured', { kind: 'unmeasurable', path: '/data' }, false, 'fits'],
 ])('a copy of 18 MB %s', async ([, disk, isFull, expected]) => {
   using etcd = new ModelEtcd([{ dbBytes: 40 * MB, dbInUseBytes: 18 * MB }]);

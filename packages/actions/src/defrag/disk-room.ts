@@ -46,7 +46,7 @@ export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): E
   const free = formatBytes(freeBytes);
   const doubt = isGuess
     ? {
-        en: ", which is a guess, because etcd's data directory is not known",
+        en: " (that path is a guess, because etcd's data directory is not known)",
         zh: '（这只是推测，因为不知道 etcd 的数据目录）',
       }
     : { en: '', zh: '' };

@@ -72,7 +72,7 @@ function unknownRevisions(
 ): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: `The revisions ${first} to ${last} are in no readable delta (incremental backup), so it is not known what was deleted in them; nothing was written`,
+      en: `The revisions ${first} to ${last} are in no readable delta (incremental backup), so it is not known what those revisions deleted; nothing was written`,
       zh: `revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么；未写入任何内容`,
     },
     remedy: NAME_THEM,

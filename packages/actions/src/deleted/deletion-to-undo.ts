@@ -198,7 +198,7 @@ function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   ];
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups have no deletion with the id "${id}", but an alarm with that id has pinned the state from before the change, to keep that state restorable`,
+      en: `The backups have no deletion with the id "${id}". However, another kind of change raised an alarm with that id, and the state from before that change is pinned (protected from deletion)`,
       zh: `备份中没有 ID 为 "${id}" 的删除记录，但有告警固定了它之前的状态`,
     },
     remedy: {

@@ -14,7 +14,9 @@ export async function deletedOverNats(
     list?.gaps.push(...page.gaps);
   }
   if (list === undefined) {
-    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no list" });
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
+      message: 'The response of the restorer service contains no list of deletions',
+    });
   }
   return list;
 }

@@ -98,7 +98,7 @@ test('a request that names no single deletion is refused', async () => {
     [{ deletion: ids.app, since: times[0]! }, 'Both a deletion and a point in time are given'],
     [{ since: times[5]! }, 'None of the selected keys was deleted'],
     [{ prefix: '/app/stays' }, 'contain no deletion'],
-    [{ prefix: '/app/', revision: 2 }, 'none of these keys existed'],
+    [{ prefix: '/app/', revision: 2 }, 'none of the selected keys existed'],
   ];
   for (const [request, message] of requests) {
     expect(await world.refusalOf(() => world.undelete(request))).toContain(message);
@@ -110,7 +110,7 @@ test('--since does not guess what a missing delta has deleted', async () => {
   const { store, inventory } = await world.backups.repository();
   await store.delete([inventory.timelines[0]!.deltas.at(-2)!.key]);
   expect(await world.refusalOf(() => world.undelete({ since: times[0]! }))).toContain(
-    'not known what was deleted in them',
+    'not known what those revisions deleted',
   );
   expect((await list(world)).map(({ state }) => state)).toEqual(['unknown', 'unknown', 'unknown']);
 });
@@ -144,7 +144,7 @@ describe.for(WAYS)('through %s, a deletion after the newest backup is never take
     const run = () => world.undelete({ namespace: ['shop'], ...(bySince && { since }) });
     if (isFound) {
       expect([outcomeOf(await run()), objects.field(NEWER, 'data.value')]).toEqual([{ [NEWER]: 'create' }, 'last']);
-    } else expect(await world.refusalOf(run)).toMatch(/after the newest backup|not known what was deleted in them/);
+    } else expect(await world.refusalOf(run)).toMatch(/after the newest backup|not known what those revisions deleted/);
   });
 });
 

@@ -25,9 +25,9 @@ export type Decision =
 const REMOVED: Decision = {
   action: 'refuse',
   code: 'DATA_DIR_FOREIGN',
-  reason: 'its member has been removed from the cluster',
+  reason: 'the data belongs to a member that has been removed from the cluster',
   remedy: {
-    en: 'Rejoin the member with `etcd-ops recover member NAME --peer-urls URL`, which starts it without this data. Nothing was changed.',
+    en: 'Rejoin the member with `etcd-ops recover member NAME --peer-urls URL`, which starts the member without its old data. Nothing was changed.',
     zh: '该成员已从集群中移除。请用 `etcd-ops recover member 名称 --peer-urls URL` 让它不带这些数据重新加入。未改动任何内容。',
   },
 };
@@ -43,7 +43,11 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
       return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason: state.reason };
     case 'missing':
       if (backup === undefined) return { action: 'begin' };
-      return { action: 'restore', reason: { en: 'there is no data', zh: '没有数据' }, moveAside: false };
+      return {
+        action: 'restore',
+        reason: { en: 'there is no data in the directory', zh: '没有数据' },
+        moveAside: false,
+      };
     case 'broken':
       if (state.clusterId !== undefined && isForeign(state.clusterId, known)) return foreign(state.clusterId, known);
       return { action: 'restore', reason: { en: state.reason, zh: `数据已损坏（${state.reason}）` }, moveAside: true };
@@ -67,13 +71,13 @@ function decideHealthy(
     const differs =
       typeof facts.digest === 'string' && backup.digest !== null && !digestFits(backup.digest, facts.digest);
     const fork = {
-      en: `its revision ${head} differs from the same revision in the backups: the histories have diverged, and the backups continue in a new timeline`,
+      en: `revision ${head} in the data directory differs from revision ${head} in the backups. The histories have diverged, so new backups will go to a new timeline (a separate backup history)`,
       zh: `其 revision ${head} 与备份中的不同：历史已分叉，备份将在新的时间线中继续`,
     };
     return { action: 'leave', warnings: differs ? [...warnings, fork] : warnings };
   }
   const behind = {
-    en: `it ends at revision ${reachable}, and the newest backup is at ${head}`,
+    en: `the data directory ends at revision ${reachable}, and the newest backup is at revision ${head}`,
     zh: `其数据止于 revision ${reachable}，而最新的备份在 ${head}`,
   };
   if (isOldCopy(facts, known)) return { action: 'restore', reason: behind, moveAside: true };
@@ -101,15 +105,15 @@ export function wasRestored(facts: DataDirFacts): boolean {
 }
 
 function whyLeft(facts: DataDirFacts): LocalizedText {
-  if (facts.members > 1) return { en: 'the other members bring it up to date', zh: '其他成员会使其跟上' };
+  if (facts.members > 1) return { en: 'the other members will bring this member up to date', zh: '其他成员会使其跟上' };
   return {
-    en: 'it was restored to that point on purpose, so the data directory is left unchanged',
+    en: 'the data directory was restored to an earlier revision on purpose, so it is left unchanged',
     zh: '它是有意恢复到该位置的，因此保持不变',
   };
 }
 
 function foreign(clusterId: bigint, known: KnownClusters): Decision {
   const ids = [...known.recorded].map((id) => id.toString(16)).join(', ');
-  const reason = `it holds the data of cluster ${clusterId.toString(16)}, but the backups belong to ${ids}`;
+  const reason = `the directory holds the data of cluster ${clusterId.toString(16)}, but the backups belong to ${ids}`;
   return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason };
 }

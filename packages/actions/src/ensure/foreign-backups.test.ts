@@ -38,12 +38,12 @@ test.each([
   [
     'another daemon began a timeline after that of this host',
     [writer(1, 'one'), writer(2, 'two')],
-    /this host's cluster is in timeline 1/,
+    /this host's cluster are in timeline 1/,
   ],
   [
     'another daemon began a timeline after that of the configured cluster',
     [writer(1, 'x'), writer(2, 'x', { clusterId: 'other' })],
-    /this host's cluster is in timeline 1/,
+    /this host's cluster are in timeline 1/,
   ],
   ['a live daemon backs up its own host', [writer(2, 'two', {}, 1_000)], /the daemon on two is backing it up/],
   [
@@ -54,7 +54,7 @@ test.each([
   [
     'another machine of the same name began a timeline for a cluster of the same id',
     [writer(1, 'one', { machine: 'm1' }), writer(2, 'one', { machine: 'm2' })],
-    /this host's cluster is in timeline 1/,
+    /this host's cluster are in timeline 1/,
   ],
   [
     'a version that records no machine began the timeline',

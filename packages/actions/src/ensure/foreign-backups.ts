@@ -47,7 +47,7 @@ export function whyForeign(
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {
-    return `this host's cluster is in timeline ${own.record.timeline}, and another daemon has since started timeline ${timeline}`;
+    return `the backups of this host's cluster are in timeline ${own.record.timeline}, and another daemon has since started timeline ${timeline} (a separate backup history)`;
   }
   const isAtWork = record.state === 'writes' && nowMs - newest.modifiedAtMs <= record.ttlMs;
   if (isAtWork && record.host !== host && record.endpoints.every(isLoopback)) {

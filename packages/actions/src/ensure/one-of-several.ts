@@ -24,7 +24,7 @@ export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): 
  * that starts late then looks like lost data.
  */
 const FIRST_START = {
-  en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure. Its data directory then stays empty, and the other members send it their data. Remove the flag once the member has started. ',
+  en: 'If this member starts for the first time, give --initial-cluster-state=existing to the ensure command. The data directory then stays empty, and the member gets its data from the other members. Remove the flag once the member has started. ',
   zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',
 };
 export const RECOVER_FROM_DIRECTORIES = {
@@ -32,7 +32,7 @@ export const RECOVER_FROM_DIRECTORIES = {
   zh: '若多数成员都无法启动，可用 `etcd-ops recover quorum` 加 --from-data-dir，取得各数据目录中仍保留的最新状态。',
 };
 const REPLACE_OR_ALL = {
-  en: 'If the other members still have their data, start them and replace this member: run etcdctl member remove and member add, empty the data directory, and give --initial-cluster-state=existing to both ensure and etcd. If all members are lost, give --all-members-lost on each host.',
+  en: 'If the other members still have their data, start them and replace this member: run etcdctl member remove and member add, empty the data directory, and give --initial-cluster-state=existing to both the ensure command and etcd. If all members are lost, give --all-members-lost on each host.',
   zh: '若其他成员的数据还在，请启动它们并替换该成员：etcdctl member remove、member add，使用空目录，并在此处和 etcd 上都加 --initial-cluster-state=existing。若全部成员都已丢失，请为每个成员加上 --all-members-lost。',
 };
 
@@ -64,17 +64,19 @@ export async function refuseAlone(
         : `other members answer at ${live.join(', ')}`;
     const first = found === 'missing' ? FIRST_START : RECOVER_FROM_DIRECTORIES;
     throw new EtcdOpsError('MEMBER_ALONE', {
-      message: `${path}: ${reason}; but ${others}`,
+      message: `${path}: ${reason}. This member cannot be restored on its own, because ${others}`,
       remedy: { en: first.en + REPLACE_OR_ALL.en, zh: first.zh + REPLACE_OR_ALL.zh },
       facts: { path },
     });
   }
   if ((options.revision ?? options.snapshot) !== undefined) return;
   const now =
-    newest === undefined ? '' : `: --revision ${newest.revision} --timeline ${newest.timeline} is the newest now`;
+    newest === undefined
+      ? ''
+      : `. For the newest backup, give --revision ${newest.revision} --timeline ${newest.timeline}`;
   throw new EtcdOpsError('MEMBER_ALONE', {
     message: {
-      en: `${path}: ${reason}; but the backup keeps growing, so each member would get a different revision`,
+      en: `${path}: ${reason}. The member was not restored, because no revision was specified. New backups may still arrive, so each member could get a different revision`,
       zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision`,
     },
     remedy: {

@@ -158,7 +158,7 @@ async function nextStep(
  */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
-    en: `The backups show that etcd once restarted without its data. To return to the state before that loss, move this directory aside and give --timeline ${timeline}.`,
+    en: `The backups show that etcd once restarted without its data. To return to the state before that loss, move the data directory aside and give --timeline ${timeline}.`,
     zh: `etcd 曾在丢失数据后重新启动。要回到丢失的状态，请移走此目录并给出 --timeline ${timeline}。`,
   }));
 }
@@ -202,7 +202,7 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
   if (!isOfBackups || state.kind !== 'healthy') throw error;
   const why = describeError(error);
   const warning = {
-    en: `The backups could not be read, so the cluster id and revision of the data directory were not compared with them: ${why}`,
+    en: `The backups could not be read, so the cluster id and revision of the data directory were not compared with the backups: ${why}`,
     zh: `无法读取备份，因此未比较集群和 revision（${why}）`,
   };
   return { action: 'left', dataDir, state, warnings: [...state.warnings, warning] };
@@ -244,7 +244,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
     const { store, inventory, identities } = backups;
     if (await hasDiverged({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
       const warning = {
-        en: `${reason.en}; but its last revision differs from the same revision in the backups: it was restored or forced into a new cluster and has diverged since, so it is left unchanged`,
+        en: `${reason.en}. However, the last revision in the directory differs from that revision in the backups. The member was restored or forced into a new cluster and has diverged since, so the directory is left unchanged`,
         zh: `${reason.zh}；但其最后一个 revision 与备份中的不同：它曾被恢复或被强制组成新集群，此后有了自己的历史，因此保持不变`,
       };
       return { action: 'left', dataDir, state, warnings: [warning] };

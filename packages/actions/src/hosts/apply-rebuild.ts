@@ -132,7 +132,7 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
             }
             if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
               return await report(run, {
-                en: `the data directory of ${host.name} is not used: it may belong to a later timeline, which means that its data may come from a later restore`,
+                en: `the data directory of ${host.name} is not used: it may belong to a later timeline (backup history) than the one that is being restored`,
                 zh: `不使用 ${host.name} 的数据目录：它可能属于更晚的时间线`,
               });
             }
@@ -205,7 +205,7 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
         await removeStaged(host, record);
         if ((await host.change('[ ! -e "$data/member" ] || echo found')) === '') {
           return await report(run, {
-            en: `${host.name} is not started, because it had no data before the recovery`,
+            en: `${host.name} is not started, because it had no data before the recovery that is being undone`,
             zh: `${host.name} 在恢复之前没有数据，因此不启动`,
           });
         }
@@ -227,7 +227,7 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
         });
         if (hasMajority()) return;
         await report(run, {
-          en: 'these hosts are too few to form a quorum of the old cluster',
+          en: 'too few members were started to form a quorum of the old cluster',
           zh: '仅凭这些主机，旧集群达不到法定人数',
         });
       },
@@ -281,7 +281,7 @@ async function compare(run: Run): Promise<void> {
 function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHABLE'): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: `The new members have started, but could not be compared: ${en}`,
+      en: `The new members have started, but their data could not be compared: ${en}`,
       zh: `新成员已启动，但无法比较：${zh}`,
     },
     remedy: {

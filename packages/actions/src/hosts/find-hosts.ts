@@ -120,7 +120,7 @@ async function judgeAbsence(
     mayReturn = (await runScript(visit.blank, `find "$root${DATA_DIR}/" -maxdepth 2 -name member || :`)) !== '';
     if (mayReturn) {
       why = {
-        en: 'its host has data, but no manifest or unit of etcd',
+        en: 'its host has etcd data, but no static pod manifest or systemd unit for etcd',
         zh: '其主机上有数据，但没有 etcd 的清单或 unit',
       };
     }

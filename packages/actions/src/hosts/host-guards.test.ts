@@ -187,9 +187,9 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
   test('etcd counts as stopped only if its port refuses', async () => {
     await setListening(true);
     const host = hostWith(String);
-    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that \S+ is closed/);
+    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that nothing listens at \S+ any more/);
     host.ports.peer.shell = { ...shell, spawn: () => shell.spawn(['false']) };
-    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that \S+ is closed/);
+    await expect(stopEtcd(host)).rejects.toThrow(/could not be confirmed that nothing listens at \S+ any more/);
   });
 
   test('no controller starts before its API server is ready', async () => {

@@ -44,7 +44,7 @@ export async function stopEtcd(host: MemberHost): Promise<void> {
   if ((await probePort(host.ports.peer)) === 'refuses') return;
   const { url } = host.ports.peer;
   throw failedOn(host.shell, {
-    en: `${id} was stopped, but it could not be confirmed that ${url} is closed`,
+    en: `${id} was stopped, but it could not be confirmed that nothing listens at ${url} any more`,
     zh: `已停止 ${id}，但未能确认 ${url} 已关闭`,
   });
 }

@@ -116,7 +116,7 @@ export class HostSite implements AsyncDisposable {
     }
     const [found, wanted] = [visit.host, member].map((one) => [one.name, ...one.peerUrls].join(' '));
     const text = {
-      en: `its etcd is configured as ${found}, not as ${wanted}`,
+      en: `the etcd on this host is configured as ${found}, not as ${wanted}`,
       zh: `其 etcd 被配置为 ${found}，而不是 ${wanted}`,
     };
     return { failure: failedOn(visit.host.shell, text) };

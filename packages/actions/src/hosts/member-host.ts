@@ -213,7 +213,7 @@ export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
     hosts.flatMap(({ shell, facts }) => {
       const paths = findDuplicateManifests(facts.services, programs);
       const text = {
-        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file in that directory; move the copy out of that directory`,
+        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file in that directory; move the duplicate manifest out of that directory`,
         zh: `${paths.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
       };
       return paths.length === 0 ? [] : failedOn(shell, text);

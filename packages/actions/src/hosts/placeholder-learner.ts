@@ -40,7 +40,10 @@ export async function addPlaceholderLearner(
     await performStep({ kind: 'add-learner', ...missing[0]! }, cluster, session, CHANGE_MS_MAX);
   }
   for (const { name } of missing) {
-    const text = { en: `as soon as the host of ${name} is reachable again`, zh: `${name} 的主机恢复后，请立即执行` };
+    const text = {
+      en: `as soon as the host of ${name} is reachable again, run`,
+      zh: `${name} 的主机恢复后，请立即执行`,
+    };
     await context.onProgress({ kind: 'command', text, words: ['recover', 'member', name, '--ssh', ssh.join(',')] });
   }
 }

@@ -33,7 +33,7 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   const command = ['recover', action, ...stateFlags(record), '--ssh', request.ssh.join(',')];
   if (request.stopped?.length) command.push('--stopped', request.stopped.join(','));
   const time = record.updatedAt === undefined ? '' : ` (${formatTime(record.updatedAt)})`;
-  const en = `recover ${action} was interrupted at the step ${record.step}${time}`;
+  const en = `The command recover ${action} was interrupted at the step ${record.step}${time}`;
   const zh = `recover ${action} 在步骤 ${record.step}${time} 被中断`;
   const isSwapped = hasSwapped(record.step);
   const isRepeated = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
@@ -46,7 +46,10 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     throw new AdvisedError('RECOVERY_RUNNING', {
       message: { en, zh },
       wayOut: {
-        command: runCommand([...command, '--resume'], { en: 'Finish that recovery first', zh: '请先完成那次恢复' }),
+        command: runCommand([...command, '--resume'], {
+          en: 'Finish the interrupted recovery first',
+          zh: '请先完成那次恢复',
+        }),
       },
     });
   }

@@ -64,7 +64,10 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
           en: `The recovery cannot be undone, because ${joined.name} joined the cluster afterwards`,
           zh: `${joined.name} 已在此后加入，因此无法撤销该恢复`,
         }
-      : { en: `None of the hosts has the old data (${kept})`, zh: `没有任何主机保留旧数据（${kept}）` },
+      : {
+          en: `None of the hosts has the old data from before the recovery (${kept})`,
+          zh: `没有任何主机保留旧数据（${kept}）`,
+        },
     remedy: {
       en: 'To restore an earlier point in time from the backups, run `etcd-ops recover cluster --time`.',
       zh: '要从备份恢复到较早的时间点，请执行 `etcd-ops recover cluster --time`。',
@@ -109,7 +112,7 @@ function planRaisingUndo(
 function describeFallingRevision({ absent }: HostRecord): LocalizedText {
   const names = absent.map(({ name }) => name);
   return {
-    en: `The revision will decrease, because the old data must stay unchanged so that ${names.join(', ')} can rejoin. After the recovery has been undone, restart all kubelets and controllers, and the API servers on other hosts.`,
+    en: `The revision will decrease when the recovery is undone. The revision cannot be bumped, because ${names.join(', ')} can rejoin only if the old data stays unchanged. After the recovery has been undone, restart all kubelets and controllers, and the API servers on other hosts.`,
     zh: `revision 将会回落，因为旧数据必须保持原样，${names.join('、')} 才能重新加入。之后请重启所有 kubelet、控制器，以及其他主机上的 API server。`,
   };
 }

@@ -203,10 +203,12 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   const words = ['recover', 'quorum', '--ssh', ssh.join(',')];
   throw new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
-      en: 'None of the reachable hosts runs another member of the cluster',
+      en: 'The member cannot be replaced, because no other member of the cluster is running on the reachable hosts',
       zh: '在有响应的主机上，没有该集群的其他成员在运行',
     },
-    wayOut: { command: runCommand(words, { en: 'If most members are lost', zh: '若多数成员已丢失' }) },
+    wayOut: {
+      command: runCommand(words, { en: 'If most members are lost, rebuild the cluster', zh: '若多数成员已丢失' }),
+    },
   });
 }
 

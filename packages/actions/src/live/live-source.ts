@@ -39,7 +39,10 @@ export class LiveSource implements ClusterSource {
 
   #noBackup(): EtcdOpsError {
     return new EtcdOpsError('NO_BACKUP', {
-      message: { en: `The console has no backups of ${this.facts.name}`, zh: `控制台没有 ${this.facts.name} 的备份` },
+      message: {
+        en: `The console has no access to backups of ${this.facts.name}`,
+        zh: `控制台没有 ${this.facts.name} 的备份`,
+      },
       remedy: {
         en: 'Add --bucket and --cluster-name when you start `etcd-ops ui`.',
         zh: '请在启动 `etcd-ops ui` 时同时给出 --bucket 与 --cluster-name。',

@@ -42,7 +42,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
   if (change.kind === 'promote' && mayGetName(cluster, change.member)) {
     const { member } = change;
     await session.tell('waiting', {
-      en: `etcd does not know the name of ${member} yet`,
+      en: `waiting for the new member to report its name, because etcd does not know the name of ${member} yet`,
       zh: `etcd 尚未获知 ${member} 的名称`,
     });
     await pollCluster(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {

@@ -121,7 +121,7 @@ test('a new address is refused where the cluster needs the member meanwhile', ()
   expect(plan(update, {}, {}, {})).toMatch(/^update: .* leaves 2 of 3/);
   expect(plan(update, {}, dead, {})).toMatch(/^update: /);
   expect(refusal(update, {}, {}, dead)).toContain('not a quorum');
-  expect(refusal({ ...update, peerUrls: ['http://10.0.0.1:2380'] }, {}, {}, {})).toContain('m1 has one');
+  expect(refusal({ ...update, peerUrls: ['http://10.0.0.1:2380'] }, {}, {}, {})).toContain('m1 already uses one');
 });
 
 test.each([

@@ -105,7 +105,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
   if (taken !== undefined) {
     const url = taken.peerUrls.join(', ');
     const message = {
-      en: `${memberName(taken)} is already a member, at ${url}: to replace a lost member, remove it first; to change its address, use members update`,
+      en: `${memberName(taken)} is already a member, at ${url}. To replace a lost member, remove it first. To change the address of a member, use the command members update`,
       zh: `${memberName(taken)} 已是成员（${url}）：请先移除丢失的成员；更改地址请用 update`,
     };
     throw refused(message, wayOutOf(cluster, 'member-lost'));
@@ -225,7 +225,10 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
     return { steps, why: { en: `${name} is a learner: it has no vote`, zh: `${name} 是 learner，没有投票权` } };
   }
   if (cluster.votes.voters === 1) {
-    throw refused({ en: `${name} is the last voting member`, zh: `${name} 是最后一个投票成员` });
+    throw refused({
+      en: `${name} is the last voting member, so it cannot be removed`,
+      zh: `${name} 是最后一个投票成员`,
+    });
   }
   const why = weighRemoval(cluster, [member]);
   const heir = member.status?.isLeader === true ? chooseNextLeader(cluster.members, member) : undefined;
@@ -251,7 +254,7 @@ function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: reado
   const other = cluster.members.find((one) => one !== member && one.peerUrls.some((url) => peerUrls.includes(url)));
   if (other !== undefined) {
     const owner = memberName(other);
-    throw refused({ en: `${owner} has one of these peer URLs`, zh: `其中的 peer URL 属于 ${owner}` });
+    throw refused({ en: `${owner} already uses one of the given peer URLs`, zh: `其中的 peer URL 属于 ${owner}` });
   }
   if (member.isLearner && !hasFix(cluster, UPDATES_LEARNERS)) return planMoveLearner(cluster, member, peerUrls);
   // The change is safe for a single voter, which needs no peer for its quorum, and for a member that already runs at the new address.
@@ -274,7 +277,7 @@ function planMoveLearner(cluster: Assessment, member: AssessedMember, peerUrls: 
   return {
     steps: [...planMajorityLeader(cluster), { kind: 'remove', member }, { kind: 'add-learner', name, peerUrls }],
     why: {
-      en: `${name} is removed and added again, because this etcd would list the learner as a voter if its address were changed in place`,
+      en: `The learner ${name} is removed and added again, because this version of etcd would list it as a voter if its address were changed in place`,
       zh: `将移除并重新添加 ${name}：此版本的 etcd 会把更改了地址的 learner 列为投票成员`,
     },
   };

@@ -21,7 +21,7 @@ export function newMember(name: string, peerUrls: readonly string[]): MemberSpec
       },
       cause: error,
       remedy: {
-        en: 'For example: members add m4 --peer-urls https://10.0.0.4:2380.',
+        en: 'Give a valid member name and peer URL, for example: members add m4 --peer-urls https://10.0.0.4:2380.',
         zh: '请写成：members add m4 --peer-urls https://10.0.0.4:2380。',
       },
     });

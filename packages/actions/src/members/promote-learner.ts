@@ -73,7 +73,7 @@ export async function promoteLearner(
   const health =
     state === 'healthy'
       ? { en: 'answers', zh: '响应正常' }
-      : { en: 'serves no consistent read to this host', zh: '无法从本机通过它完成一致性读' };
+      : { en: 'does not answer linearizable reads from this host', zh: '无法从本机通过它完成一致性读' };
   const data = isSound
     ? { en: 'has the same data as the majority', zh: '数据与多数成员相同' }
     : { en: `was not compared (${sound.reason.en})`, zh: `未经比较（${sound.reason.zh}）` };
@@ -115,7 +115,8 @@ async function compareLearner(
     if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
-    if (!isTold) await session.tell('waiting', { en: `${word} is copying the data`, zh: `${word} 正在同步数据` });
+    if (!isTold)
+      await session.tell('waiting', { en: `${word} is copying the data from the leader`, zh: `${word} 正在同步数据` });
     await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
   }
 }
@@ -141,7 +142,10 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
       en: 'Run the same command again, with a longer --timeout.',
       zh: '请加大 --timeout 后重新执行同一命令。',
     });
-    return refused({ en: `${word} has not copied the data yet`, zh: `${word} 尚未完成数据同步` }, { manual: wait });
+    return refused(
+      { en: `${word} has not copied the data from the leader yet`, zh: `${word} 尚未完成数据同步` },
+      { manual: wait },
+    );
   }
   const message = {
     en: `${word} could not be compared with the other members (${sound.reason.en})`,

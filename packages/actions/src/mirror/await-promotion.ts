@@ -36,7 +36,7 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
     }
     if (isOverdue) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
-        message: `The mirror ${name} did not reach the requested revision within --wait; it is at revision ${target.checkpoint?.revision}`,
+        message: `The mirror ${name} did not reach the requested revision within the time that --wait allows; the mirror is at revision ${target.checkpoint?.revision}`,
         facts: { ofMirror: 'end-not-reached', position: target.checkpoint?.revision },
         remedy: `If \`etcd-ops mirror\` is running, the mirror is promoted as soon as it reaches that revision. If no mirror process is running, add --from-repository. If the source is lost, promote the mirror at its current revision: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` cancels the promotion.`,
       });
@@ -65,7 +65,7 @@ async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue:
   const promoted = { ...orders, promotedMs: systemClock.now() };
   if ((await target.order(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   onProgress?.({
-    en: `no mirror process responded, so the target is promoted as it is: keys whose lease has expired are missing${isWhole ? '' : ', and other keys may differ from the source'}`,
+    en: `no mirror process responded, so mirroring ends and the target cluster is promoted as it is: keys whose lease has expired are missing${isWhole ? '' : ', and other keys may differ from the source'}`,
     zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
   });
   return true;
@@ -73,7 +73,7 @@ async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue:
 
 function waiting(revision: number): LocalizedText {
   return {
-    en: `the target is at revision ${revision}; waiting for the mirror. If no mirror process is running, add --from-repository, or promote at this revision with \`mirror promote ${revision}\``,
+    en: `the target cluster is at revision ${revision}; waiting for the mirror to copy more changes. If no mirror process is running, add --from-repository, or promote at this revision with \`mirror promote ${revision}\``,
     zh: `目标停在 revision ${revision}，正在等待镜像。若没有镜像在运行，请加上 --from-repository，或用 \`mirror promote ${revision}\` 在该处结束`,
   };
 }

@@ -32,7 +32,7 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
   });
   if (moment === undefined) {
     throw new EtcdOpsError('ETCD_COMPACTED', {
-      message: `The target is at revision ${revision}, which the source has already compacted`,
+      message: `The clusters cannot be compared: the target cluster is at revision ${revision}, which the source cluster has already compacted`,
       facts: { ofMirror: 'position-compacted', position: revision },
       remedy: 'Start or resume the mirror, and compare again when it has caught up.',
     });

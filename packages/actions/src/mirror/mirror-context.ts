@@ -97,10 +97,10 @@ export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMir
   const mirror = await loadMirror(context);
   if (mirror.target.checkpoint !== undefined) return mirror;
   throw new EtcdOpsError('USAGE', {
-    message: `The target has no mirror named ${context.name}`,
+    message: `The target cluster has no mirror named ${context.name}`,
     facts: { ofMirror: 'unknown', name: context.name },
     remedy:
-      'Check --to-endpoints, and --cluster-name or --mirror-name. To start a mirror, run `etcd-ops mirror` without an action.',
+      'Check --to-endpoints, and --cluster-name or --mirror-name. To start a mirror, run `etcd-ops mirror` without a subcommand.',
   });
 }
 

@@ -49,7 +49,7 @@ test('skips a revision that a running mirror passes right after the order, and n
   expect(target.orders.skips).toEqual([skip]);
   const late = await targetOf({ before: { revision: 7 }, after: { revision: 9 } });
   await expect(orderSkips(late, [skip])).rejects.toThrow(
-    'Revision 7 cannot be skipped: the target is already at revision 7',
+    'Revision 7 cannot be skipped: the target cluster is already at revision 7',
   );
 });
 

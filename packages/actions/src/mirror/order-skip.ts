@@ -25,7 +25,7 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
   if ('revision' in skip || skip.upTo === undefined || isAhead(skip.upTo, checkpoint)) return undefined;
   return {
-    en: 'nothing is left to skip, because the target already has every change; to get deleted keys back, recreate them in the source cluster with `etcd-ops undelete`, and the mirror will copy the result',
+    en: 'nothing is left to skip, because the target cluster already has every change; to get deleted keys back, recreate them in the source cluster with `etcd-ops undelete`, and the mirror will copy the result',
     zh: '没有可跳过的变更：目标已包含截至目前的所有变更；请在源上用 `etcd-ops undelete` 撤销删除：镜像随后会跟上',
   };
 }
@@ -37,7 +37,7 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
     'revision' in skip && (skip.revision !== begun || (skip.timeline ?? source.timeline) !== source.timeline);
   if (part === undefined || isOther) return undefined;
   return {
-    en: `the target already had a part of revision ${begun}, and only the rest can be skipped; undo that part in the source (for deletions, with \`etcd-ops undelete\`), and the mirror will copy the result`,
+    en: `the target cluster already had a part of revision ${begun}, and only the rest can be skipped; undo the copied part in the source cluster (for deletions, with \`etcd-ops undelete\`), and the mirror will copy the result`,
     zh: `目标此前已写入 revision ${begun} 的一部分，只能跳过其余部分；已写入的部分请在源上撤销（删除用 \`etcd-ops undelete\`）：镜像随后会跟上`,
   };
 }
@@ -52,7 +52,7 @@ function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: C
   const dropped = new Set(passed.slice(0, Math.max(0, all.length - SKIPS_MAX)));
   if (all.length - dropped.size <= SKIPS_MAX) return all.filter((one) => !dropped.has(one));
   throw new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `A mirror can have at most ${SKIPS_MAX} pending skips`,
+    message: `A mirror can have at most ${SKIPS_MAX} pending requests to skip changes`,
     facts: { ofMirror: 'skips-too-many', count: SKIPS_MAX },
     remedy: 'Skip deletions by their prefix, with --deletions-below.',
   });
@@ -70,9 +70,9 @@ function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }
 export function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
   if (!('revision' in skip) || isAhead(skip, checkpoint)) return;
   throw new EtcdOpsError('USAGE', {
-    message: `Revision ${skip.revision} cannot be skipped: the target is already at revision ${checkpoint.revision}`,
+    message: `Revision ${skip.revision} cannot be skipped: the target cluster is already at revision ${checkpoint.revision}`,
     facts: { ofMirror: 'skip-passed', revision: skip.revision, position: checkpoint.revision },
     remedy:
-      'Undo the change in the source (for deletions, with `etcd-ops undelete`), and the mirror will copy the result.',
+      'Undo the change in the source cluster (for deletions, with `etcd-ops undelete`), and the mirror will copy the result.',
   });
 }

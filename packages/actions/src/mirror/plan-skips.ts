@@ -130,7 +130,7 @@ function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRang
   if (future.length === 0) return [];
   return [
     {
-      en: `the source is only at revision ${live!.revision}: whatever it later writes as revision ${future.join(', ')} will be skipped`,
+      en: `the source cluster is only at revision ${live!.revision}: whatever it later writes as revision ${future.join(', ')} will be skipped`,
       zh: `源目前只到 revision ${live!.revision}：它之后写为 ${future.join('、')} 的任何内容都会被跳过`,
     },
   ];
@@ -148,7 +148,7 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
   refusePattern(prefix, '--deletions-below');
   return [
     {
-      en: `the target has no mirrored key below ${prefix}; give the prefix as it is written in the source cluster`,
+      en: `the target cluster has no mirrored key below ${prefix}; give the prefix as it is written in the source cluster`,
       zh: `镜像在目标中没有 ${prefix} 下的 key；该前缀应为源中的前缀`,
     },
   ];
@@ -156,17 +156,17 @@ async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Pr
 
 function unchecked(timeline: number): LocalizedText {
   return {
-    en: `neither the source nor its backups could be read, so the request was not checked: it applies to timeline ${timeline}, and will have no effect if the source is restored`,
+    en: `neither the source cluster nor its backups could be read, so the request to skip changes was not checked. The request applies to timeline ${timeline}, and will have no effect if the source cluster is restored from a backup`,
     zh: `无法读取源及其备份，因此未能核对该请求：它只对时间线 ${timeline} 有效，源被恢复后不再适用`,
   };
 }
 
 const END_BEFORE =
-  'To keep the change out of the target, promote the mirror at an earlier revision: `etcd-ops mirror promote REVISION`.';
+  'To keep the change out of the target cluster, promote the mirror at an earlier revision: `etcd-ops mirror promote REVISION`.';
 
 function forked(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `This change cannot be skipped: the source has started timeline ${newest}, and the mirror switches from timeline ${timeline} by copying all keys at once, not change by change`,
+    message: `This change cannot be skipped: the source cluster has started timeline ${newest} (a new history, for example after a restore). The mirror switches from timeline ${timeline} to the new one by copying all keys at once, not change by change`,
     facts: { ofMirror: 'skip-forked', timeline, newest },
     remedy: `If the mirror has access to the backups, individual revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
   });
@@ -174,7 +174,7 @@ function forked(timeline: number, newest: number): EtcdOpsError {
 
 function noTimeline(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `The source has no timeline ${timeline}: the newest known one is ${newest}`,
+    message: `The source cluster has no timeline ${timeline}: its newest known timeline (backup history) is ${newest}`,
     facts: { ofMirror: 'skip-no-timeline', timeline, newest },
     remedy: 'Give only the revision number, without a timeline, as `etcd-ops history` shows it.',
   });
@@ -182,7 +182,7 @@ function noTimeline(timeline: number, newest: number): EtcdOpsError {
 
 function notStored(newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `The source has started timeline ${newest}, which has no full snapshot yet, so it is unknown whether this change can be skipped`,
+    message: `The source cluster has started timeline ${newest} (a new backup history). That timeline has no full snapshot yet, so it is unknown whether this change can be skipped`,
     facts: { ofMirror: 'skip-not-stored', newest },
     remedy: (say) =>
       `Run \`etcd-ops mirror pause\`, and repeat this command when ${say.command('list')} shows that timeline.`,
@@ -194,6 +194,6 @@ function notReplayed(): EtcdOpsError {
     message:
       'This change cannot be skipped: the individual changes are not available to the mirror, so it copies all keys from a later state of the source. That state already includes this change',
     facts: { ofMirror: 'skip-not-replayed' },
-    remedy: `Undo the change in the source (for deletions, with \`etcd-ops undelete\`). ${END_BEFORE}`,
+    remedy: `Undo the change in the source cluster (for deletions, with \`etcd-ops undelete\`). ${END_BEFORE}`,
   });
 }

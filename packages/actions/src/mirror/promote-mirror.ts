@@ -57,7 +57,7 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
     (promoteTimeline === source.timeline ? promoteAt < position : promoteTimeline < source.timeline);
   if (isPast) {
     throw new EtcdOpsError('USAGE', {
-      message: `The mirror is already at revision ${position}, which is after ${promoteAt}`,
+      message: `The mirror cannot be promoted at revision ${promoteAt}, because it is already at revision ${position}`,
       facts: { ofMirror: 'end-passed', revision: promoteAt, position },
       remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
     });
@@ -113,7 +113,10 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
     const resolved = await backups.resolve({ kind: 'time', timeMs });
     if (!(await mayLackChanges(resolved, mirror))) return resolved;
     if (end === undefined) {
-      onProgress?.({ en: 'the backups end before that time; waiting for more', zh: '备份尚未到达该时间，正在等待' });
+      onProgress?.({
+        en: 'the backups end before the requested time; waiting for newer backups',
+        zh: '备份尚未到达该时间，正在等待',
+      });
     }
     end = `${resolved.plan.revision}@${resolved.plan.timeline}`;
     return undefined;

@@ -46,7 +46,7 @@ export async function* entriesOf<Answer, Entry>(
 export function required<Fact>(fact: Fact | undefined): Fact {
   if (fact !== undefined) return fact;
   throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
-    message: "A required field is missing from the first page of the restorer's response",
+    message: "A required field is missing from the first page of the restorer service's response",
   });
 }
 

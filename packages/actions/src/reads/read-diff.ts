@@ -91,8 +91,14 @@ async function compareInFile(
     if (word.kind === 'latest') return file;
     if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'A file records no times or timelines', zh: '文件中没有时间与时间线' },
-      remedy: { en: 'Specify a revision in the file, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
+      message: {
+        en: 'A state in a snapshot file cannot be selected by time or by timeline (backup history)',
+        zh: '文件中没有时间与时间线',
+      },
+      remedy: {
+        en: 'Specify a revision that the file contains, or the word `latest` or `live`.',
+        zh: '请指定其中的 revision、latest 或 live。',
+      },
     });
   };
   const [earlier, later] = [await momentAt(from, to), await momentAt(to, from)];

@@ -140,7 +140,7 @@ async function* withLive(
 function noTimesInFile(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'A file records no times, so --since works only with a repository',
+      en: 'A snapshot file records no times, so --since works only with a backup repository',
       zh: '文件中没有时间：--since 只适用于仓库',
     },
   });

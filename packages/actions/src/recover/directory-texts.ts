@@ -25,7 +25,7 @@ const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, e
     zh: `备份 ${name} 及其 WAL 中的 ${entries} 个条目`,
   }),
   deltas: (revision, entries) => ({
-    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL, which overlap the backups`,
+    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL that continue from the backups`,
     zh: `备份（止于 revision ${revision}）及其 WAL 中与之衔接的 ${entries} 个条目`,
   }),
 };
@@ -62,7 +62,7 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
 };
 
 const MAY_BE_STORED = {
-  en: 'the backups may contain some of those entries: it is unknown which WAL entry is the last one in the backups',
+  en: 'the backups may contain some of the WAL entries that were not applied, because it is unknown which WAL entry is the last one in the backups',
   zh: '无法确定备份止于 WAL 中的哪个位置，因此其中一些条目可能已在备份中',
 };
 
@@ -106,11 +106,11 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，且没有备份`,
   }),
   newerKeys: (dataDir: string, revision: number, ofBackups: number) => ({
-    en: `the data directory ${dataDir} is used: it has revision ${revision}, and the backups end at ${ofBackups}`,
+    en: `the data directory ${dataDir} is used instead of the backups: it has revision ${revision}, and the backups end at ${ofBackups}`,
     zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，而备份止于 ${ofBackups}`,
   }),
   newerUsers: (dataDir: string, revision: number) => ({
-    en: `the data directory ${dataDir} is used: it has the same revision as the backups, ${revision}, and the newest users and roles`,
+    en: `the data directory ${dataDir} is used instead of the backups: it has the same revision as the backups, ${revision}, and the newest users and roles`,
     zh: `将使用数据目录 ${dataDir}：其 revision 与备份同为 ${revision}，且用户和角色是最新的`,
   }),
   backupsAreNewest: (dataDir: string, revision: number, ofBackups: number) => ({
@@ -118,7 +118,7 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用备份：备份止于 revision ${ofBackups}，而 ${dataDir} 的 revision 为 ${revision}`,
   }),
   usersLeftBehind: (dataDir: string) => ({
-    en: `${dataDir} has newer users and roles than the backups, and they are not restored: check the users, the roles, and whether authentication is enabled`,
+    en: `${dataDir} has newer users and roles than the backups. These newer users and roles are not restored, so check the users, the roles, and whether authentication is enabled`,
     zh: `${dataDir} 中的用户和角色比备份新，但不会被恢复：请检查它们，以及认证是否已启用`,
   }),
   noDirectory: (revision: number) => ({
@@ -178,7 +178,7 @@ function describeDisagreement({ about, revision, trusted }: NonNullable<Salvage[
     },
   }[trusted];
   return {
-    en: `its database and the replay of its WAL disagree ${where.en}. ${choice.en}`,
+    en: `the member's database and the replay of its WAL disagree ${where.en}. ${choice.en}`,
     zh: `其数据库与 WAL 的重放结果${where.zh}不一致。${choice.zh}`,
   };
 }

@@ -48,7 +48,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   const isCorrupt = alarms.some(({ kind }) => kind === 'CORRUPT');
   if (quorum.value === 'yes' && !isUndecided && !(isCorrupt && votes.voters === 1)) {
     const { en, zh } = describeVotes(cluster);
-    const message = { en: `The cluster has a quorum: ${en}`, zh: `集群达到法定人数：${zh}` };
+    const message = { en: `The cluster has a quorum, so it is not rebuilt: ${en}`, zh: `集群达到法定人数：${zh}` };
     const wayOut = wayOutOf(cluster, ...MEMBER_PROBLEMS, 'corrupt-alarm', 'no-space');
     throw new AdvisedError('NOTHING_TO_DO', { message, wayOut });
   }

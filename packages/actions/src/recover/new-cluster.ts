@@ -190,7 +190,7 @@ function besideOld(cause: EtcdOpsError): EtcdOpsError {
       zh: '有旧成员与新集群同时在运行',
     },
     remedy: {
-      en: "Stop etcd on the old member's host, and run the script for that host. Then run the same command again.",
+      en: "Stop etcd on the old member's host, and run the generated script for that host. Then run the same command again.",
       zh: '请在其主机上停止 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });
@@ -203,7 +203,7 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
       zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群`,
     },
     remedy: {
-      en: 'If that etcd is an old member, stop it. A new member responds only once a majority is running, so start the other members with their scripts. Then run the same command again.',
+      en: 'If that etcd is an old member, stop it. A new member responds only once a majority is running, so start the other members with their generated scripts. Then run the same command again.',
       zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用各自的脚本启动其余成员，然后重新执行同一命令。',
     },
   });
@@ -222,7 +222,7 @@ function oldMembersRunningError(members: readonly MemberFacts[]): EtcdOpsError {
       zh: `旧成员又在 ${endpoints.join('、')} 上运行：它可能与其他旧成员组成第二个集群`,
     },
     remedy: {
-      en: 'Stop etcd on that host, and run the script for the host. Then run the same command again.',
+      en: 'Stop etcd on that host, and run the generated script for the host. Then run the same command again.',
       zh: '请停止那里的 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });

@@ -217,7 +217,7 @@ function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefi
   const next =
     newest === undefined
       ? manual('choose-data', {
-          en: 'There is no backup either. Specify the data directory of another member, or check --bucket and --cluster-name.',
+          en: 'There is also no backup to restore from. Specify the data directory of another member, or check --bucket and --cluster-name.',
           zh: '也没有备份：请给出其他成员的目录，或检查 --bucket 与 --cluster-name。',
         })
       : manual('choose-data', {

@@ -55,7 +55,7 @@ test('a member with other data than the majority is replaced, and none while the
   expect(plan('m2', cluster).steps).toEqual(ALL);
   expect(() => plan('m1', cluster)).toThrow(remedy('`etcd-ops recover member m2`'));
   expect(plan('m3', [{}, {}, { status: { revision: 2 } }]).steps).toEqual(ALL);
-  expect(() => plan('m2', [hashed(1), hashed(2), dead])).toThrow('no majority of them agrees');
+  expect(() => plan('m2', [hashed(1), hashed(2), dead])).toThrow('no majority of them has the same data');
   expect(() => plan('m3', [hashed(1), hashed(2), dead])).toThrow('not known to be intact');
   expect(() => plan('m2', [{}, dead, dead])).toThrow('without a quorum');
   const hashFailure = new EtcdOpsError('ETCD_TIMEOUT', { message: 'slow' });

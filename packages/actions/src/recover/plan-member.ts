@@ -124,7 +124,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
       ? []
       : [
           {
-            en: `the lost ${words.join(', ')} must be removed too, because etcd otherwise refuses to add a member`,
+            en: `${words.join(', ')} must be removed too, because etcd refuses to add a member while another member is lost`,
             zh: `${words.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
           },
         ]),
@@ -222,7 +222,7 @@ function stepsOf(
   }
   if (cluster.equal.value === 'no' && cluster.majority.length === 0) {
     const message = {
-      en: 'The members have different data, and no majority of them agrees',
+      en: 'The members have different data, and no majority of them has the same data',
       zh: '各成员的数据不一致，且没有多数成员相同',
     };
     throw refused(message, wayOutOf(cluster, 'members-differ'));

@@ -387,7 +387,7 @@ async function planOnHosts(
   const unserved = [...pools].filter(([, pool]) => missing.includes(pool));
   const names = unserved.map(([name, pool]) => (name === pool ? name : `${name} (${pool})`)).join(', ');
   notes.push({
-    en: `there is no restorer for ${names} (ETCD_OPS_RESTORE_POOL), so all members are restored on this machine`,
+    en: `there is no restorer service for ${names} (ETCD_OPS_RESTORE_POOL), so all members are restored on this machine`,
     zh: `${names} 没有 restorer（ETCD_OPS_RESTORE_POOL），因此在本机恢复全部成员`,
   });
   return undefined;
@@ -403,9 +403,12 @@ function readPools(words: readonly string[]): Map<string, string> {
       const at = word.lastIndexOf('=');
       if (at > 0 && at < word.length - 1) return [word.slice(0, at), word.slice(at + 1)];
       throw new EtcdOpsError('USAGE', {
-        message: { en: `--pools: ${word} does not specify a pool`, zh: `--pools：${word} 没有指明 pool` },
+        message: {
+          en: `--pools: ${word} does not specify a pool of restorer services`,
+          zh: `--pools：${word} 没有指明 pool`,
+        },
         remedy: {
-          en: "Write --pools m1=host-a,m2=host-b. Each entry is a member name, and the ETCD_OPS_RESTORE_POOL of the restorer on that member's host.",
+          en: "Write --pools m1=host-a,m2=host-b. In each entry, give a member name before the =. After the =, give the ETCD_OPS_RESTORE_POOL of the restorer service on that member's host.",
           zh: '请写 --pools m1=host-a,m2=host-b：成员名称，以及其主机上 restorer 的 ETCD_OPS_RESTORE_POOL。',
         },
       });

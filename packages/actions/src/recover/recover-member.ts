@@ -165,7 +165,7 @@ class MemberRun {
   /** Adds a removed member back as a learner that is not started, so that the member list still shows it as missing. */
   async #addPlaceholder({ name, peerUrls }: Rejoin): Promise<void> {
     await this.#perform({ kind: 'add-learner', name, peerUrls });
-    const text = { en: 'this member still has to be replaced', zh: '仍需更换该成员' };
+    const text = { en: 'a removed member still has to be replaced', zh: '仍需更换该成员' };
     await this.#context.onProgress({ kind: 'command', text, words: rejoinCommand(this.#plan.alsoRemoved) });
   }
 
@@ -306,7 +306,7 @@ class MemberRun {
     await disarm(client, 'CORRUPT', facts.alarms, { signal });
     if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
       const text = {
-        en: 'the CORRUPT alarm is disarmed; to fix the NOSPACE alarm',
+        en: 'the CORRUPT alarm is disarmed; to fix the NOSPACE alarm, run',
         zh: '已解除 CORRUPT 告警；处理 NOSPACE 请执行',
       };
       return await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'space'] });

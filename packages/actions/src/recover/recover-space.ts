@@ -59,7 +59,7 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
       await session.tell('note', {
-        en: 'the newest revisions are not backed up in a delta yet, so their history was not compacted; if you need more space, run this command again after a daemon has uploaded them',
+        en: 'the newest revisions are not in an incremental backup yet, so their history was not compacted; if you need more space, run this command again after a daemon has backed up those revisions',
         zh: '此后的 revision 还不在任何增量备份中，因此未压缩其历史；若空间仍然不足，请在守护进程上传它们之后再次执行',
       });
     }

@@ -16,7 +16,7 @@ test.each<[string, DirectoryState, BackupsEnd['users'], boolean, RegExp]>([
   ['authentication switched on', stateAt(10, 4, true), { authRevision: 4, authEnabled: false }, true, /newest users/],
   ['the same users', stateAt(10, 4, true), { authRevision: 4, authEnabled: true }, false, /^the backups are used/],
   ['older users', stateAt(10, 3, true), { authRevision: 4 }, false, /^the backups are used/],
-  ['fewer keys and newer users', stateAt(9, 5), { authRevision: 4 }, false, /they are not restored/],
+  ['fewer keys and newer users', stateAt(9, 5), { authRevision: 4 }, false, /newer users and roles are not restored/],
 ])('a directory with %s, beside backups at revision 10', (_, state, users, isUsed, said) => {
   const end = { revision: 10, users };
   expect(isNewerThanBackups(state, end)).toBe(isUsed);

@@ -23,7 +23,7 @@ export function refuseOpenLoss(inventory: Inventory): void {
   const choices = (say: Surface): LocalizedText[] => losses.map((loss) => describeChoice(loss, say));
   throw new EtcdOpsError('LOSS_OPEN', {
     message: {
-      en: `The newest backup of ${inventory.cluster} was taken AFTER A DATA LOSS, so you must choose which timeline to restore`,
+      en: `The newest backup of ${inventory.cluster} was taken AFTER A DATA LOSS, so you must choose which timeline to restore: the history from before the loss, or the history after it`,
       zh: `${inventory.cluster} 最新的备份是数据丢失之后的状态，因此必须选择时间线`,
     },
     remedy: (say) => ({
@@ -61,7 +61,7 @@ function refuseOpenDispute(inventory: Inventory): void {
       zh: `主机 ${host} 与 ${rival} 以同一名称 ${inventory.cluster} 备份了已分叉的历史，因此必须选择要恢复哪一个`,
     },
     remedy: (say) => ({
-      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of ${host}, which is fenced (it may no longer write to the main backups). ${say.option('timeline', timeline)} ${say.option('revision', revision)} restores the last state of ${host} before it was fenced. ${say.option('timeline', newest)} restores the state of ${rival}, which is now active.${isSettled ? '' : settling(say).en}`,
+      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of ${host}, which is fenced (blocked from writing to the main backups). ${say.option('timeline', timeline)} ${say.option('revision', revision)} restores the last state of ${host} before it was fenced. ${say.option('timeline', newest)} restores the state of ${rival}, which is now active.${isSettled ? '' : settling(say).en}`,
       zh: `--destination displaced-${dispute.timeline} 恢复已被隔离的 ${host} 的最新状态，--timeline ${timeline} --revision ${revision} 恢复它被隔离前的最后状态。--timeline ${newest} 恢复当前活动的 ${rival} 的状态。${isSettled ? '' : settling(say).zh}`,
     }),
     cause: new Error('One of the two hosts is a clone, and the newest backup may come from the clone.'),

@@ -226,7 +226,7 @@ async function planFromFile(
   if (wanted.safeBump === true) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A safe revision bump cannot be computed for a snapshot file, because the file does not show which revision the cluster reached after the snapshot was taken',
+        en: 'A safe revision bump (increase of the revision number) cannot be computed for a snapshot file, because the file does not show which revision the cluster reached after the snapshot was taken',
         zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量',
       },
       remedy: {

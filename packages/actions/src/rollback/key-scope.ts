@@ -102,7 +102,7 @@ export async function* readNamed(
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys in the cluster are larger than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
+      en: `The selected keys in the cluster are together larger than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `集群中所选的 key 超过 ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
     },
     remedy: {

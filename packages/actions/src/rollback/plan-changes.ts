@@ -252,7 +252,7 @@ async function nothingSelected(
   }
   return new SelectionError(
     {
-      en: `None of these keys exists now, and none existed at revision ${revision}`,
+      en: `None of the selected keys exists now, and none existed at revision ${revision}`,
       zh: `这些 key 现在不存在，revision ${revision} 时也不存在`,
     },
     remedy,

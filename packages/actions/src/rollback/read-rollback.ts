@@ -162,7 +162,7 @@ async function beforeDeletion(
 function noHistory(): SelectionError {
   return new SelectionError(
     {
-      en: '--last-change needs the repository to which this cluster is backed up',
+      en: '--last-change needs the repository to which this cluster is backed up, to look up the previous value',
       zh: '--last-change 需要备份此集群的仓库',
     },
     (say) => ({

@@ -57,7 +57,10 @@ export function checkRollbackRequest(request: RollbackRequest): void {
   const narrowing = kind ?? objectName ?? selector;
   if ([keys, prefix, namespace ?? narrowing ?? release].filter((way) => way !== undefined).length !== 1) {
     throw new SelectionError(
-      { en: 'A rollback needs exactly one kind of selection', zh: '回滚需要且只能使用一种选择方式' },
+      {
+        en: 'A rollback needs exactly one kind of selection: keys, a prefix, Kubernetes objects, or a Helm release',
+        zh: '回滚需要且只能使用一种选择方式',
+      },
       (say) => ({
         en: `Specify keys, or ${say.option('prefix')} P, or objects with ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}, or a Helm release with ${say.option('release')}.`,
         zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',

@@ -115,7 +115,7 @@ describe.for(WAYS)('through %s', (way) => {
     world.objects.create({ 'namespaces/kube-system': {}, [NEW]: {} });
     const refusal = (more: RollbackRequest) => world.refusalOf(() => world.rollback({ ...request, ...more }));
     expect(await refusal({ withoutPin: true })).toContain('but the target is');
-    expect(await refusal({ allowOtherCluster: true })).toContain('are not continuous backups of this cluster');
+    expect(await refusal({ allowOtherCluster: true })).toContain('is not continuously saved to the backups');
     const lastChange = { keys: [`/registry/${NEW}`], lastChange: true, allowOtherCluster: true, withoutPin: true };
     expect(await world.refusalOf(() => world.rollback(lastChange))).toContain('needs the repository');
     const allowed = { ...request, allowOtherCluster: true, withoutPin: true };

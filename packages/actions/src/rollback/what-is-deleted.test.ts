@@ -232,7 +232,7 @@ test.for<RollbackRequest>([{ keys: ['compact_rev_key'] }, { prefix: '/etcd-ops/m
     const world = new World();
     const revision = await world.backUp();
     expect(await world.refusalOf(() => world.rollback({ ...selection, revision }))).toMatch(
-      /never rolled back|None of these/,
+      /never rolled back|None of the selected keys exists/,
     );
   },
 );

@@ -160,7 +160,7 @@ export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request
   if (result.unpinnable === true && request.withoutPin !== true) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'These backups are not continuous backups of this cluster, so the rollback could not be undone later; nothing was written',
+        en: 'The current state of this cluster is not continuously saved to the backups that you specified, so the rollback could not be undone later; nothing was written',
         zh: '这些备份不是此集群的持续备份，回滚将无法撤销；未写入任何内容',
       },
       remedy: (say) => ({

@@ -26,7 +26,7 @@ export async function requireRegistry(
   const flag = (say: Surface): string => say.option('registry-prefix', shellWord(clusters[0]!.join(',')));
   throw new SelectionError(
     {
-      en: `In this etcd, Kubernetes stores its objects below ${clusters.flat().join(', ')}`,
+      en: `No Kubernetes objects were found below the prefix that was searched. In this etcd, Kubernetes stores its objects below ${clusters.flat().join(', ')}`,
       zh: `这里的 Kubernetes 对象位于 ${clusters.flat().join('、')} 之下`,
     },
     (say) => ({ en: `Add ${flag(say)}.`, zh: `请加上 ${flag(say)}。` }),

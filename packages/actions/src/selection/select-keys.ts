@@ -82,14 +82,14 @@ function refuseContradictions(request: KeysRequest): void {
         zh: `同时指定了 key ${keys} 与 Kubernetes 对象`,
       },
       (say) => ({
-        en: `Select either keys, or objects with ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}.`,
+        en: `Either give keys, or select Kubernetes objects with ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}.`,
         zh: '请给出 key，或用 --namespace、--kind、--object-name 指定对象。',
       }),
     );
   }
   if (fromKey && (prefix !== undefined || end !== undefined)) {
     throw wrongKeys({
-      en: '--from-key selects all keys up to the last one, so it cannot be combined with --prefix or an end key',
+      en: '--from-key selects every key from the given key onwards, so it cannot be combined with --prefix or an end key',
       zh: '--from-key 一直读到最后一个 key，不能同时给出 --prefix 或结束 key',
     });
   }

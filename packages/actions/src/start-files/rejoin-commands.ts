@@ -15,7 +15,7 @@ export function rejoinCommands(start: MemberStart, files: string | undefined): L
     `  # ${hint}\n  ${shellSequence(['systemctl stop etcd', moveAside(dataDir)], '\n  ')}`;
   const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
   return {
-    en: `On the host of ${name} (${address}):\n${lines('for a static pod: move its manifest elsewhere, wait until the pod has stopped, and run only the mv')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
+    en: `On the host of ${name} (${address}):\n${lines('for a static pod: move its manifest elsewhere, wait until the pod has stopped, and run only the mv command')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
     zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单，等它结束后只执行 mv')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
   };
 }

@@ -16,7 +16,7 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
     ...assumptionNotes(start, say),
     ...listed(
       learned.map((name) => `${name}=${settings[name]}`),
-      (list) => ({ en: `Settings of the cluster: ${list}.`, zh: `沿用集群的设置：${list}。` }),
+      (list) => ({ en: `Settings taken from the cluster: ${list}.`, zh: `沿用集群的设置：${list}。` }),
     ),
     ...listed(file?.taken ?? [], (list) => ({
       en: `Settings from ${file?.path}: ${list}.`,
@@ -27,11 +27,11 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
       zh: `${file?.path} 把 ${name} 设为 ${inFile}；启动文件采用集群的 ${written}。`,
     })),
     ...listed(leftOut, (list) => ({
-      en: `Settings not carried over: ${list}. Add the ones that this member needs to its start files, if its version of etcd supports them.`,
+      en: `Settings not carried over: ${list}. If this member needs any of these settings and its version of etcd supports them, add them to the generated start files.`,
       zh: `未沿用：${list}。请按该成员及其 etcd 版本的需要自行补上。`,
     })),
     ...listed(unknown, (list) => ({
-      en: `These settings are unknown, so etcd's defaults apply: ${list}. ${remedy}`,
+      en: `The values of these settings are unknown, so etcd's defaults apply: ${list}. ${remedy}`,
       zh: `无法得知以下设置，将使用 etcd 的默认值：${list}。可用 --member-config 从成员的配置文件中读取。`,
     })),
   ];

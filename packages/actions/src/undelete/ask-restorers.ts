@@ -91,7 +91,9 @@ export async function askRestorers<Page extends SharedPage>(
     ...answer
   } = await joined(pages).finally(onAnswer);
   if (moment === undefined || plan === undefined) {
-    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: "The restorer's response contains no plan" });
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
+      message: 'The response of the restorer service contains no undelete plan',
+    });
   }
   const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...own } = answer;
   // Version 0.2 of the restorer service uses the key prefixes from the request, and does not return them.

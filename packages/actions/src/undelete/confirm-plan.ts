@@ -78,7 +78,7 @@ export async function withoutBusyKeys(plan: EtcdPlan, confirmation: string, clus
 export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): EtcdOpsError {
   return new EtcdOpsError(code, {
     message: {
-      en: 'The cluster has changed since the plan was made; nothing was written',
+      en: 'The cluster has changed since the plan was made, so the plan is out of date; nothing was written',
       zh: '制定计划后集群已发生变化；未写入任何内容',
     },
     remedy: { en: 'Request a new plan, and confirm it.', zh: '请重新获取计划并确认。' },

@@ -29,7 +29,7 @@ export async function idForOlderRestorer(
   }
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'The restorer runs an older version of etcd-ops, which undoes only one deletion at a time. This id may refer to a group of several deletions',
+      en: 'The restorer service runs an older version of etcd-ops, which undoes only one deletion at a time. This id may refer to a group of several deletions',
       zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该 ID 可能代表多次删除',
     },
     remedy: (say) => ({

@@ -38,7 +38,7 @@ export function namingOtherRegistries(error: EtcdOpsError, { otherRegistries = [
   const { code, message, facts } = error;
   const flag = (say: Surface): string => say.option('registry-prefix', shellWord(prefixes[0]!));
   const remedy: Remedy = (say) => ({
-    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Select one, for example with ${flag(say)}. ${error.textsOn(say).remedy}`,
+    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has the objects of other API servers below ${prefixes.join(', ')}. Select one, for example with ${flag(say)}. ${error.textsOn(say).remedy}`,
     zh: `只查找了 ${REGISTRY_PREFIX}，但此 etcd 在 ${prefixes.join('、')} 之下还有 API server。可用 ${flag(say)} 这样的参数选择。${failureTexts(error, say).remedy.zh}`,
   });
   return EtcdOpsError.relayed(code, { message, facts, remedy });

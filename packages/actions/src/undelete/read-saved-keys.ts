@@ -199,7 +199,7 @@ export function assertHasKeys(saved: SavedKeys): void {
 function noneExisted({ moment }: SavedKeys): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: `At revision ${moment.facts.revision} none of these keys existed`,
+      en: `At revision ${moment.facts.revision} none of the selected keys existed`,
       zh: `revision ${moment.facts.revision} 时不存在这些 key`,
     },
     remedy: (say) => ({

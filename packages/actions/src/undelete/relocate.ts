@@ -39,8 +39,8 @@ export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   if (kubeTarget === undefined) return;
   throw new SelectionError(
     {
-      en: 'Kubernetes targets are available only through the restorer services of a fleet (an installation that backs up several clusters over NATS)',
-      zh: '只有多集群部署的 restorer 才有 Kubernetes 目标',
+      en: '--kube-target is available only through the restorer services of a fleet (an installation that backs up several clusters over NATS)',
+      zh: '只有通过多集群部署的 restorer 才能使用 --kube-target',
     },
     {
       en: 'Add --nats, or use a kubeconfig on this host with `etcd-ops undelete --kubeconfig`.',

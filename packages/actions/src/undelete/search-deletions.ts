@@ -232,7 +232,7 @@ export async function backupsReach(
 export function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: {
-      en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
+      en: `${keyText(key)} was deleted after the newest backup (revision ${newest}), so the last value of the key is unknown`,
       zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
     },
     remedy: (say) => ({

@@ -89,7 +89,7 @@ export function receiveKeys(sent: SentKeys): SavedKeys {
 function tooLarge(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys are larger than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to the console`,
+      en: `The selected keys are together larger than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to the console`,
       zh: `所选的 key 超过 ${SENT_BYTES_MAX / 1024 ** 2} MiB，即发送给控制台的上限`,
     },
     remedy: {

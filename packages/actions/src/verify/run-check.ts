@@ -38,10 +38,10 @@ export async function runCheck(
     const limit = AbortSignal.any([signal, timeout].filter((one) => one !== undefined));
     const [code, killedBy] = (await once(child, 'exit', { signal: limit })) as [number | null, string | null];
     if (code === 0) return undefined;
-    return code === null ? `The check was killed by ${killedBy}` : `The check exited with code ${code}`;
+    return code === null ? `The check command was killed by ${killedBy}` : `The check command exited with code ${code}`;
   } catch (error) {
     if (signal?.aborted === true) throw cancelled(signal.reason);
-    if (timeout?.aborted === true) return `The check did not finish within ${timeoutMs} ms`;
+    if (timeout?.aborted === true) return `The check command did not finish within ${timeoutMs} ms`;
     throw error;
   } finally {
     killGroup(child.pid);

@@ -42,7 +42,7 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unreadable' && view.versioning !== undefined) {
     const what = {
-      en: `The bucket keeps old object versions, which may include the missing backups, but they cannot be listed: ${view.error.message}`,
+      en: `The bucket keeps old object versions, which may include the missing backups, but those versions cannot be listed: ${view.error.message}`,
       zh: '该 bucket 保留有版本，其中可能有缺失的备份，但无法列出这些版本',
     };
     return withMore(error, { what, remedy: ALLOW_VERSIONS, facts: { versions: 'unreadable' } });

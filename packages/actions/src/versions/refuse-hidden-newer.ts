@@ -36,7 +36,7 @@ export async function refuseHiddenNewer(
 }
 
 const UNREAD = {
-  what: { en: 'they cannot be read', zh: '无法读取这些版本' },
+  what: { en: 'those versions cannot be read', zh: '无法读取这些版本' },
   remedy: ALLOW_VERSIONS,
 };
 

@@ -33,7 +33,7 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
 }
 
 const OTHER_TIME = {
-  what: { en: 'they are from a different time than --store-as-of selects', zh: '它们属于其他时间' },
+  what: { en: 'those backups did not exist at the time that --store-as-of selects', zh: '它们属于其他时间' },
   remedy: {
     en: 'Give a different time in --store-as-of, or omit that flag.',
     zh: '请换一个 --store-as-of，或不指定。',

@@ -16,4 +16,4 @@ export const keySchema = z
 export const momentIdSchema = z
   .string()
   .regex(/^\d{1,15}@\d{1,9}$/)
-  .describe('A revision with its timeline: 48210377@2');
+  .describe('A revision and the number of its backup history (timeline), for example 48210377@2');

@@ -51,12 +51,14 @@ export const deletedSchema = z.object({
         state: z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']),
         examples: z.array(z.string()),
         revision: revisionSchema.describe('The last revision before the deletion'),
-        timeline: z.int().exactOptional().describe('Set only for a deletion from before a restore'),
+        timeline: z.int().exactOptional().describe('Set only if the cluster was restored after the deletion'),
         isRestorable: z.boolean(),
         isRoutine: z.boolean().exactOptional(),
         pinnedUntil: timeSchema
           .exactOptional()
-          .describe('If the deletion raised an alarm, the state before it is pinned until this time'),
+          .describe(
+            'If the deletion raised an alarm, the state before the deletion is protected from cleanup (pinned) until this time',
+          ),
         accident: listedAccidentSchema
           .exactOptional()
           .describe('The group of related deletions, if others came just before or after this one'),

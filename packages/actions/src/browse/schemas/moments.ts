@@ -92,9 +92,9 @@ const treeItemSchema = z.object({
   node: z.string().exactOptional().describe('Set only for folders'),
   key: keySchema.exactOptional().describe('Set only for keys'),
   keys: z.int().describe('The number of keys in this item at the opened point in time'),
-  gone: z.int().describe('The number of keys that were deleted since'),
+  gone: z.int().describe('The number of keys that were deleted after the opened point in time'),
   changed: z.int(),
-  added: z.int().describe('The number of keys that were added since'),
+  added: z.int().describe('The number of keys that were added after the opened point in time'),
   select: selectionSchema.exactOptional().describe('The selection of all keys in this item, for use in a plan request'),
 });
 export type TreeItem = z.infer<typeof treeItemSchema>;

@@ -28,7 +28,7 @@ export const snapshotPlanSchema = z.object({
   command: z.array(z.string()).describe('The command line that writes the same file'),
   commandStart: z
     .array(z.string())
-    .describe('The same command without the file, to which data directories can be added'),
+    .describe('The restore command without its output file, so that you can add flags for data directories'),
 });
 export type SnapshotPlan = z.infer<typeof snapshotPlanSchema>;
 

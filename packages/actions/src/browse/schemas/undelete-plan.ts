@@ -22,7 +22,7 @@ const requestSelectionSchema = z
       (way) => way !== undefined,
     );
     return (ways.length === 1 || (ways.length === 0 && (deletion ?? since) !== undefined)) && !(kind && kinds);
-  }, 'Select keys, a prefix or objects in one way, or name a deletion');
+  }, 'Select exactly one of these: keys, a prefix, objects, or a deletion');
 
 export const planRequestSchema = z.strictObject({
   select: requestSelectionSchema,
@@ -38,8 +38,8 @@ export type PlanRequest = z.infer<typeof planRequestSchema>;
  */
 export const undeleteSummarySchema = z.object({
   returns: z.int().describe('The number of deleted keys that are recreated'),
-  overwritten: z.int().describe('The number of keys that changed since and are overwritten'),
-  changed: z.int().describe('The number of keys that changed since and are not overwritten'),
+  overwritten: z.int().describe('The number of keys that changed after the chosen point in time and are overwritten'),
+  changed: z.int().describe('The number of keys that changed after the chosen point in time and are not overwritten'),
   equal: z.int(),
   groups: z
     .array(
@@ -55,7 +55,7 @@ export const undeleteSummarySchema = z.object({
   different: z
     .array(z.object({ key: keySchema, name: z.string() }))
     .exactOptional()
-    .describe('The first keys that changed since, whether or not they are overwritten'),
+    .describe('The first few keys that changed after the chosen point in time, whether or not they are overwritten'),
   comparedWith: z.object({ revision: revisionSchema, time: timeSchema.exactOptional() }),
   command: z.array(z.string()).describe('The equivalent command line'),
   commandUses: z
@@ -77,11 +77,11 @@ export const undeleteSummarySchema = z.object({
   holders: z
     .array(z.object({ name: z.string(), finalizers: z.array(z.string()) }))
     .exactOptional()
-    .describe('The first objects that block the deletion of these namespaces'),
+    .describe('The first few objects that block the deletion of these namespaces'),
   missingReferences: z
     .array(z.string())
     .exactOptional()
-    .describe('The first objects that the restored objects need, but that will not exist'),
+    .describe('The first few objects that the restored objects need, but that will not exist'),
   guessedTtl: z
     .object({ keys: z.int(), seconds: z.int() })
     .exactOptional()

@@ -26,7 +26,7 @@ export type UsageAmounts = z.infer<typeof amountsSchema>;
 
 const partSchema = amountsSchema.extend({
   name: z.string().describe('Empty for objects without a namespace'),
-  node: z.string().exactOptional().describe('Set only for a part that contains further parts'),
+  node: z.string().exactOptional().describe('Set only for an entry that contains further entries'),
   key: keySchema.exactOptional().describe('Set only for keys'),
 });
 export type UsagePart = z.infer<typeof partSchema>;

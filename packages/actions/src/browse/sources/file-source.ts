@@ -61,7 +61,7 @@ export class FileSource implements ClusterSource {
     if ((time ?? pin ?? beforeDelete) !== undefined) {
       throw new EtcdOpsError('USAGE', {
         message: {
-          en: `${shown} is a file, which records no times or pins`,
+          en: `${shown} is a snapshot file, so a state in it cannot be selected by time or by backup name`,
           zh: `${shown} 是单个文件，其中没有记录时间与固定点`,
         },
         remedy: {

@@ -163,7 +163,7 @@ async function requirePrepared(
   const lost = etcd?.listenPeerUrls.map(hostOfUrl).find((one) => isIPv4(one) && !addresses.includes(one));
   if (lost !== undefined && addresses.length > 0) {
     throw failedOn(shell, {
-      en: `the certificates and manifests of ${hostname} are for the address ${lost}, which this host does not have`,
+      en: `the backed-up certificates and manifests of ${hostname} are for the address ${lost}, which this host does not have`,
       zh: `${hostname} 的证书与清单对应地址 ${lost}，而该主机没有这个地址`,
     });
   }

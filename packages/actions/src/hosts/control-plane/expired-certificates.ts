@@ -58,7 +58,7 @@ export function checkCertificates(
       zh: `${host}：备份的 ${expired.join('、')} 中的证书已过期`,
     },
     remedy: (say) => ({
-      en: `Nothing was changed. As root on ${host}, with access to the backups and the recovery key, run ${unpack(say)}, and if that succeeds, ${renew}.${ofAuthority.en} Then repeat this command${last.en}.`,
+      en: `Nothing was changed. As root on ${host}, with access to the backups and the recovery key, run ${unpack(say)}. If that succeeds, run ${renew}.${ofAuthority.en} Then repeat this command${last.en}.`,
       zh: `未改动任何内容。请备好备份的访问权限和恢复密钥，以 root 身份在 ${host} 上运行 ${unpack(say)}，成功后再运行 ${renew}。${ofAuthority.zh}然后重新执行本命令${last.zh}。`,
     }),
   });

@@ -107,7 +107,7 @@ export const livePrefixQuerySchema = z.object({ prefix: prefixSchema });
 export const livePrefixSchema = z.object({
   revision: revisionSchema,
   keys: z.int(),
-  examples: z.array(keySchema).describe('The first keys with the prefix'),
+  examples: z.array(keySchema).describe('The first few keys with the prefix'),
   isOwned: z.boolean().describe('Whether some of the keys belong to a Kubernetes API server'),
   canUndo: z.boolean().describe('Whether the keys are few and small enough to be undeleted with one click'),
 });

@@ -89,7 +89,7 @@ function requireDataDirectory(dataDir: string): void {
     remedy:
       below === undefined
         ? {
-            en: 'Use the same --data-dir as your etcd. The directory must exist, and must either be empty or contain the folder "member".',
+            en: 'Give the --data-dir that your etcd uses. The directory must exist, and must either be empty or contain the folder "member".',
             zh: '请给出 etcd 的 --data-dir。该目录必须存在，且为空或含有 "member" 目录。',
           }
         : {
@@ -120,7 +120,7 @@ function ownerToKeep(path: string): Owner | undefined {
   }
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${path} belongs to user ${uid}, who would not be able to open files that user ${user} restores`,
+      en: `${path} belongs to user ${uid}, but this command runs as user ${user}. User ${uid} would not be able to open the restored files`,
       zh: `${path} 属于用户 ${uid}，该用户将无法打开用户 ${user} 的文件`,
     },
     remedy: { en: `Run this as root, or as user ${uid}.`, zh: `请以 root 或用户 ${uid} 的身份运行。` },
@@ -141,7 +141,7 @@ async function readMember(
         zh: `该成员的 WAL 不在 ${walDir ?? ownLog} 中`,
       },
       remedy: {
-        en: 'Use the same --wal-dir as your etcd. If the write-ahead log is lost, create an empty directory in its place.',
+        en: 'Give the --wal-dir that your etcd uses. If the write-ahead log is lost, create an empty directory in its place.',
         zh: '请让 --wal-dir 与 etcd 的设置完全一致。若 WAL 已丢失，请为它创建空目录。',
       },
     });
