@@ -7,7 +7,7 @@ import { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 export const describedProblemSchema = z.object({
   id: z.string().describe(PROBLEM_IDS.join(', ')),
   severity: z.enum(SEVERITIES).describe('critical or warning'),
-  since: z.string().exactOptional().describe('when it began or was first seen; absent: unknown'),
+  since: z.string().exactOptional().describe('when the problem began or was first seen; absent: unknown'),
   message: z.string().describe('what is wrong, in one sentence'),
   advice: z.string().describe('what to do; the text introduces the command'),
   command: z.array(z.string()).describe('the suggested command line, as a list of arguments'),

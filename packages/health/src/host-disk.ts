@@ -76,7 +76,7 @@ export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0
   const [free, percent] = [formatBytes(freeBytes), Math.floor(100 * share)];
   return [
     {
-      en: `The disk of ${path} also holds etcd's data, and has ${free} free. Backups and test restores will temporarily fill the disk to ${percent} %.`,
+      en: `The disk that contains ${path} also holds etcd's data, and has ${free} free. Backups and test restores will temporarily fill the disk to ${percent} %.`,
       zh: `${path} 所在的磁盘也存放 etcd 的数据，剩余 ${free}。备份和恢复测试会使其用量暂时达到 ${percent}%。`,
     },
   ];

@@ -14,7 +14,7 @@ const FILL_SHARE = 0.9;
  * directory is enough, and exposes none of etcd's data.
  */
 export const HOW_TO_MEASURE: LocalizedText = {
-  en: 'To let the service measure the free space, create an empty directory on that disk. Then bind-mount the directory at a path that the service can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
+  en: 'To let the daemon measure the free space, create an empty directory on the disk that etcd uses. Then bind-mount the directory at a path that the daemon can access, such as /mnt/etcd-disk, and add the mount to /etc/fstab.',
   zh: '要使该磁盘可被测量，请把其上的一个空目录绑定挂载到服务可以进入的位置（如 /mnt/etcd-disk），并写入 /etc/fstab。',
 };
 
@@ -76,7 +76,7 @@ function unmeasuredNotes(name: string, disk: MemberDisk): LocalizedText[] {
   if (disk.kind === 'not-found') {
     return [
       {
-        en: `The disk of ${name} cannot be measured, because its data directory is not known. If this host was set up with init, run \`sudo etcd-ops init\` to record the directory.`,
+        en: `The disk of ${name} cannot be measured, because its data directory is not known. If this host was set up with the init command, run \`sudo etcd-ops init\` to record the directory.`,
         zh: `无法测量 ${name} 的磁盘，因为不知道其数据目录。若本机由 init 设置，可用 \`sudo etcd-ops init\` 记录该目录。`,
       },
     ];
@@ -95,7 +95,7 @@ function unmeasuredNotes(name: string, disk: MemberDisk): LocalizedText[] {
 
 function unmeasurableNote(path: string): LocalizedText {
   return {
-    en: `The disk of etcd's ${path} cannot be measured: it is mounted below an inaccessible directory, or reports no size. Monitor its free space separately.`,
+    en: `The disk that contains etcd's directory ${path} cannot be measured: the disk is mounted below an inaccessible directory, or reports no size. Monitor its free space separately.`,
     zh: `无法测量 etcd 的 ${path} 所在的磁盘：它挂载在无权进入的目录之下，或不报告大小。请自行监控。`,
   };
 }

@@ -55,7 +55,7 @@ export const GIVE_ENDPOINTS = manual('give-endpoints', {
 
 /** A hint about SSH for the repair commands. Without SSH settings, those commands print the steps for each host instead of running them. */
 export const WITH_SSH = {
-  en: '(add --ssh user@host, unless init has saved the ssh addresses of the hosts)',
+  en: '(add --ssh user@host, unless the init command has saved the ssh addresses of the hosts)',
   zh: '（若 init 未保存主机，请加上 --ssh user@host）',
 };
 
@@ -97,7 +97,7 @@ function quorumAdvice(cluster: Assessed): Advice {
   const silent = voters.filter(({ status }) => status === undefined);
   const who = named(silent.length === 0 ? voters : silent);
   if (quorum.value === 'unknown') {
-    const message = { en: `The quorum is unknown: ${en}.`, zh: `无法确定法定人数：${zh}。` };
+    const message = { en: `It is unknown whether etcd has a quorum: ${en}.`, zh: `无法确定法定人数：${zh}。` };
     if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
     const check = manual('check-hosts', {
       en: `Check on the hosts of ${who.en} whether etcd is stopped, hung, or only unreachable from this host.`,
@@ -139,7 +139,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       },
       manual: stop(name),
       command: runCommand(rejoinWords([member], members), {
-        en: 'To rejoin it to the cluster',
+        en: 'To rejoin the member to the cluster',
         zh: '若要让其重新加入',
       }),
     };
@@ -155,7 +155,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
         zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为恢复时没有包含它，或它在没有数据时以 --initial-cluster-state new 启动。`,
       },
       command: runCommand(['recover', 'member', word], {
-        en: 'Get its start-up settings, and join it to the cluster',
+        en: 'Get the start-up settings for the member, and join it to the cluster',
         zh: '获取其设置并让其加入',
       }),
     });
@@ -209,13 +209,13 @@ export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }
     return {
       message: { en: `${member} is a learner, and has no vote.`, zh: `${member} 是 learner，没有投票权。` },
       command: runCommand(['members', 'promote', member], {
-        en: 'Promote it to a voting member',
+        en: 'Promote the learner to a voting member',
         zh: '请将其提升为投票成员',
       }),
     };
   }
   const join = runCommand(['recover', 'member', member], {
-    en: 'To get its start-up settings, and join it to the cluster',
+    en: 'To get the start-up settings for the member, and join it to the cluster',
     zh: '若要获取其设置并让其加入',
   });
   if (isForeign === true) {
@@ -307,7 +307,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
             zh: `${zh} 已添加（${member.peerUrls.join('、')}），但尚未启动。`,
           },
           command: runCommand(['recover', 'member', ...words], {
-            en: 'Get its start-up settings, and join it to the cluster',
+            en: 'Get the start-up settings for the member, and join it to the cluster',
             zh: '获取其设置并让其加入',
           }),
         })),
@@ -346,7 +346,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
               zh: `${zh} 上的 etcd 接受连接，但没有响应。`,
             }
           : {
-              en: `${en} cannot be reached from here, which does not necessarily mean a failure.`,
+              en: `${en} cannot be reached from here, but may still be running.`,
               zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
             },
         // A hung member can look merely unreachable, because the other members stay connected while its host still accepts TCP data.

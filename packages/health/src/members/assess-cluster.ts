@@ -177,7 +177,7 @@ function judgeData(member: MemberFacts, { sound, majority, diverged }: Compariso
     }
     const [own, theirs] = [member.readRevision, other.readRevision];
     return no({
-      en: `it is at revision ${own} while the majority is at ${theirs}, for the same raft index`,
+      en: `at the same raft index, it is at revision ${own} while the majority is at ${theirs}`,
       zh: `在同一 raft index 上，其 revision 为 ${own}，多数成员为 ${theirs}`,
     });
   }
@@ -209,7 +209,10 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
     const diverged = members.filter(({ sound }) => sound.value === 'no');
     return diverged.length > 0
       ? no(explain(diverged))
-      : no({ en: 'no majority shows which member is damaged', zh: '没有多数成员能表明哪一个已损坏' });
+      : no({
+          en: 'there is no majority with the same data to show which member is damaged',
+          zh: '没有多数成员能表明哪一个已损坏',
+        });
   }
   const voters = members.filter(({ isLearner }) => !isLearner);
   const undecided = voters.filter(({ sound }) => sound.value !== 'yes');
@@ -218,7 +221,7 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
     return voters.length === 1
       ? yes({ en: 'there is only one voting member', zh: '只有一个投票成员' })
       : yes({
-          en: `all have the same HashKV at revision ${revision}`,
+          en: `all members have the same HashKV at revision ${revision}`,
           zh: `各成员在 revision ${revision} 的 HashKV 相同`,
         });
   }

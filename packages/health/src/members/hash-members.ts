@@ -106,7 +106,7 @@ async function requestHash(
     const hash = await hashAt(revision, head.revision, async (at) => await client.hashKV(at, { signal }));
     if (hash.memberId === id) return hash;
     throw new EtcdOpsError('ETCD_FAILED', {
-      message: `${client.endpoint} led to a different member than ${memberName(member)}`,
+      message: `${client.endpoint} was answered by a different member, not by ${memberName(member)}`,
     });
   }
   // Request HashKV at the peer URL in two cases: for a learner, which refuses HashKV from clients, and if the client URL is unreachable.

@@ -60,7 +60,7 @@ export function describeSide({ members, revision, hasQuorum, writes }: SideOutli
   const parted = writes.isExact
     ? { en: `since the last shared revision ${since}`, zh: `自最后一个共同的 revision ${since} 以来` }
     : {
-        en: `since revision ${since}, where the comparison began`,
+        en: `since revision ${since}, the earliest revision that was compared`,
         zh: `自 revision ${since} 以来（更早的未比较）`,
       };
   if (writes.revisions === 0) {

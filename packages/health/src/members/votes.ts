@@ -60,7 +60,7 @@ function consequence({ voters, healthy, needed, mayFail, unknown }: Votes, { val
   const voting = needed + mayFail;
   if (mayFail > 0 && voting > healthy) {
     return {
-      en: `${voting} still vote, so ${mayFail} more may fail.`,
+      en: `${voting} members still vote, so ${mayFail} more may fail.`,
       zh: `仍有 ${voting} 个成员参与投票，因此还可容忍 ${mayFail} 个成员故障。`,
     };
   }

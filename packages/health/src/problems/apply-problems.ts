@@ -7,7 +7,7 @@ export const APPLY_PROBLEMS = {
     page: 'compose-fleet.md#the-machine-is-lost',
     describe: ({ name }) => ({
       message: {
-        en: `The cluster ${name} is no longer backed up: it was in the fleet before the fleet was rebuilt, but is missing from the fleet file.`,
+        en: `The cluster ${name} is no longer backed up: it was registered before the fleet was rebuilt, but is missing from the fleet file (the list of clusters to back up).`,
         zh: `集群 ${name} 已不再备份：多集群部署重建之前包含该集群，而现在的配置文件中没有它。`,
       },
       advice: {

@@ -125,7 +125,7 @@ function describeAlarmState({ volumes = [], unreadClaims, missing, series }: Del
       zh: `${formatCount(unreadClaims)} 个 PVC 已加密，无法得知其数据的情况；请立即查看 \`kubectl get pv\`。`,
     },
     replaced !== '' && {
-      en: `Volume claims were re-created, but without the data on ${replaced}. `,
+      en: `Volume claims were re-created, but without their data, which is on the old volumes ${replaced}. `,
       zh: `PVC 已被重新创建，不含 ${replaced} 上的数据。`,
     },
     missing !== undefined && {
@@ -154,11 +154,14 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
 function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   if (pin === undefined) {
     if (command === undefined) return { en: '', zh: '' };
-    return { en: 'The state before the deletion is not pinned. ', zh: '删除前的状态未被固定。' };
+    return {
+      en: 'The state before the deletion is not pinned (protected from automatic cleanup). ',
+      zh: '删除前的状态未被固定。',
+    };
   }
   const until = formatTime(pinnedUntil ?? '');
   return (say) => ({
-    en: `The state before the deletion is pinned until ${until}, which protects it from automatic cleanup, so that the undelete command below can restore it. If you are sure that the deletion was intended, run ${say.command('unpin', pin)} to remove the pin and clear this alarm. `,
+    en: `The state before the deletion is pinned until ${until}. The pin protects that state from automatic cleanup, so that the undelete command below can restore it. If you are sure that the deletion was intended, run ${say.command('unpin', pin)} to remove the pin and clear this alarm. `,
     zh: `删除前的状态已固定至 ${until}，可用下面的 undelete 找回。仅当确属有意删除时，才用 ${say.command('unpin', pin)} 释放该状态并结束此告警。`,
   });
 }
@@ -177,7 +180,10 @@ function adviseAfterLoss({
     return { advice, command: ['list'] };
   }
   const flags = `--revision ${before.revision} --timeline ${before.timeline}`;
-  const restorable = { en: `The earlier state can be restored with ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
+  const restorable = {
+    en: `The state from before the loss can be restored with ${flags}.`,
+    zh: `此前的状态可以恢复：${flags}。`,
+  };
   const unpinned = isSameTimeline
     ? {
         en: 'The alarm clears when retention deletes the backups of the state before the loss. Pin that state to protect it from deletion.',
@@ -191,7 +197,7 @@ function adviseAfterLoss({
     pin === undefined
       ? unpinned
       : {
-          en: `If the change was intended, remove the pin: ${say.command('unpin', pin)}.`,
+          en: `If the loss was intended, remove the pin that protects that state from deletion: ${say.command('unpin', pin)}.`,
           zh: `若属有意更改，请解除固定：${say.command('unpin', pin)}。`,
         };
   // Removing the pin cannot be undone, so `unpin` is not offered as the final command, which users may copy without reading.

@@ -47,7 +47,7 @@ function describeRestorable({ newest, lost }: FoundDamage): LocalizedText {
   const [from, to, hasMore] = [formatCount(lost.from), formatCount(lost.to), lost.ranges > 1];
   const [en, zh] = from === to ? [`revision ${from}`, from] : [`revisions ${from} to ${to}`, `${from} 至 ${to}`];
   return {
-    en: `the newest state can still be restored, but not ${en} of timeline ${lost.timeline}${hasMore ? ' and some earlier ones' : ''}`,
+    en: `the newest state can still be restored, but not ${en} of timeline ${lost.timeline}${hasMore ? ' and some earlier revisions' : ''}`,
     zh: `最新状态仍可恢复，但时间线 ${lost.timeline} 的 revision ${zh} ${hasMore ? '及一些更早的 revision ' : ''}无法恢复`,
   };
 }

@@ -51,7 +51,7 @@ export const DISK_PROBLEMS = {
     page: PAGE,
     describe: ({ host, path, bytes }) => ({
       message: {
-        en: `The disk of ${path} on ${host} was almost too full for etcd, so ${formatBytes(bytes)} of changes that were not yet uploaded had to be discarded.`,
+        en: `The disk that contains ${path} on ${host} was almost too full for etcd, so ${formatBytes(bytes)} of changes that were not yet uploaded had to be discarded.`,
         zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待上传的变更。`,
       },
       advice: {
@@ -74,7 +74,7 @@ export const DISK_PROBLEMS = {
     page: PAGE,
     describe: ({ host, path, freeBytes }) => ({
       message: {
-        en: `The disk of ${path} on ${host} is full, with ${formatBytes(freeBytes)} free.`,
+        en: `The disk that contains ${path} on ${host} is full, with ${formatBytes(freeBytes)} free.`,
         zh: `主机 ${host} 上 ${path} 所在的磁盘已满，仅剩 ${formatBytes(freeBytes)}。`,
       },
       advice: {
@@ -96,12 +96,12 @@ export const DISK_PROBLEMS = {
         evictionPercent === undefined
           ? { en: 'the disk space reserved for etcd', zh: '为 etcd 预留的空间' }
           : {
-              en: `the ${percent} % below which the kubelet evicts pods`,
+              en: `the ${percent} % of free space below which the kubelet evicts pods`,
               zh: ` ${percent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
             };
       return {
         message: {
-          en: `The disk of ${path} on ${host} has ${free} free, but backups and test restores need ${needed}, including ${kept.en}.`,
+          en: `The disk that contains ${path} on ${host} has ${free} free, but backups and test restores need ${needed}, including ${kept.en}.`,
           zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${free}，而备份和恢复测试需要 ${needed}，其中包括${kept.zh}。`,
         },
         advice: {
@@ -118,7 +118,7 @@ export const DISK_PROBLEMS = {
     page: PAGE,
     describe: ({ host, member, path, freeBytes, neededBytes }) => ({
       message: {
-        en: `The disk of ${path} on ${host} has ${formatBytes(freeBytes)} free, but the member ${member} needs ${formatBytes(neededBytes)} for its write-ahead log or a defragmentation.`,
+        en: `The disk that contains ${path} on ${host} has ${formatBytes(freeBytes)} free, but the member ${member} needs ${formatBytes(neededBytes)} for its write-ahead log or a defragmentation.`,
         zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${formatBytes(freeBytes)}，而成员 ${member} 的日志或碎片整理需要 ${formatBytes(neededBytes)}。`,
       },
       advice: {

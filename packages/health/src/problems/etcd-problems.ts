@@ -134,7 +134,7 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `The endpoints no longer lead to the cluster, and its members ${listed(members).en} are still running but cannot be queried from this host.`,
+        en: `The etcd at the configured endpoints is no longer part of the cluster, and the members ${listed(members).en} are still running but cannot be queried from this host.`,
         zh: `endpoint 已无法通向集群，但 ${listed(members).zh} 仍在运行，只是无法从本机访问。`,
       },
       advice: {
@@ -161,7 +161,7 @@ export const ETCD_PROBLEMS = {
                   zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
                 },
             advice: {
-              en: `Check the hosts that do not respond. The following command refuses to run while there is a quorum. If a majority is permanently lost, use the command to rebuild the cluster ${WITH_SSH.en}:`,
+              en: `Check the hosts that do not respond. If a majority is permanently lost, rebuild the cluster with the following command, which refuses to run while there is a quorum ${WITH_SSH.en}:`,
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
@@ -318,7 +318,7 @@ export const ETCD_PROBLEMS = {
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `etcd is still running on ${listed(members).en} after its removal from the cluster, so its clients may read stale data.`,
+        en: `etcd is still running on ${listed(members).en} although that member was removed from the cluster, so its clients may read stale data.`,
         zh: `${listed(members).zh} 已从集群中移除，但仍在运行，客户端可能从那里读到旧数据。`,
       },
       advice: {

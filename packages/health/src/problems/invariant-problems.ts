@@ -51,7 +51,7 @@ const LOSSES: Readonly<Record<string, LocalizedText>> = {
 const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
   recipients: {
-    en: 'no longer encrypts to a key that earlier backups were encrypted to',
+    en: 'no longer encrypts backups to one of the keys that earlier backups were encrypted to',
     zh: '不再为此前备份所用的某个密钥加密',
   },
   retention: {
@@ -92,7 +92,7 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
   const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
-        en: `The retention${place.en} was changed to a very short time (m means minutes, and mo means months).`,
+        en: `The retention${place.en} was changed to a very short time (in a duration, m means minutes, and mo means months).`,
         zh: `${place.zh}设置的保留时间被缩得很短（m 表示分钟，mo 表示月）。`,
       }
     : {
@@ -153,7 +153,7 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ what }) => ({
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
-        en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what caused the loss, such as a lifecycle rule of the bucket.',
+        en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
         zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。',
       },
       lead: { en: 'To test the store:', zh: '检查存储：' },
@@ -233,7 +233,7 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: ({ host, settings }) => ({
       message: {
-        en: `The standby ${host} would use different settings after a failover: ${settings.join(', ')}.`,
+        en: `The standby daemon on ${host} would use different settings after a failover: ${settings.join(', ')}.`,
         zh: `故障转移后，备用守护进程 ${host} 将使用不同的设置：${settings.map((name) => SETTINGS_ZH[name] ?? name).join('、')}。`,
       },
       advice: {

@@ -16,13 +16,16 @@ export interface RecoveryFacts {
 }
 
 const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
-  etcd: { en: 'keeps etcd stopped, even after a reboot', zh: 'etcd 保持停止，重启主机后也是如此' },
+  etcd: {
+    en: 'the unfinished recovery keeps etcd stopped, even after a reboot',
+    zh: 'etcd 保持停止，重启主机后也是如此',
+  },
   kubernetes: {
-    en: 'keeps the control plane of Kubernetes stopped, but not etcd',
+    en: 'the unfinished recovery keeps the control plane of Kubernetes stopped, but not etcd',
     zh: 'Kubernetes 控制平面保持停止，etcd 未被停止',
   },
-  starting: { en: 'has started etcd again', zh: '已重新启动 etcd' },
-  nothing: { en: 'does not keep etcd stopped', zh: 'etcd 未被它停止' },
+  starting: { en: 'the unfinished recovery has started etcd again', zh: '已重新启动 etcd' },
+  nothing: { en: 'the unfinished recovery does not keep etcd stopped', zh: 'etcd 未被它停止' },
 };
 
 /** Returns the message and advice for an unfinished recovery, with the command that resumes it. */
@@ -35,7 +38,7 @@ export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
       : { en: `${undo(say)} rolls back to the old data. `, zh: `${undo(say)} 可回到旧数据。` };
   return {
     message: {
-      en: `recover ${action} has not finished its step ${step}, and ${STOPPED[stopped].en}.`,
+      en: `The command recover ${action} has not finished its step ${step}, and ${STOPPED[stopped].en}.`,
       zh: `recover ${action} 尚未完成步骤 ${step}，${STOPPED[stopped].zh}。`,
     },
     advice: (say) => ({

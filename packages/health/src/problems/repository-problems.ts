@@ -196,7 +196,7 @@ export const REPOSITORY_PROBLEMS = {
           zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
         advice: (say) => ({
-          en: `Those revisions were deleted or never captured. This warning clears when the missing files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a state that you had pinned (protected from deletion) was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
+          en: `The backups of those revisions were deleted or never made. This warning clears when the missing files are copied back or expire, or when you run ${say.command('gc', 'apply', '--accept-losses')}. If a state that you had pinned (protected from deletion) was lost, remove its pin with \`etcd-ops unpin\`. To list the restorable ranges:`,
           zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
         }),
         command: ['list'],

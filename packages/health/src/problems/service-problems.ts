@@ -17,7 +17,10 @@ const WORK_OF: Readonly<Record<string, LocalizedText>> = {
     zh: '旧备份不会清理，也不会复制到其他存储',
   },
   restorer: { en: 'restores, test restores and merges of deltas do not run', zh: '不执行恢复、恢复测试与增量备份合并' },
-  maintainer: { en: 'nothing is defragmented, and no hashes are collected', zh: '不做碎片整理，也不收集成员的哈希' },
+  maintainer: {
+    en: 'nothing is defragmented, and no data hashes are collected from the members',
+    zh: '不做碎片整理，也不收集成员的哈希',
+  },
 };
 
 /** The name of each kind of task, worded as the subject of a sentence. */
@@ -70,7 +73,7 @@ const REMOVED: ProblemTexts = {
 };
 const STANDING_BY: ProblemTexts = {
   message: {
-    en: 'The daemon on this host is a standby, and no active daemon has renewed its lease, so new changes may not be backed up.',
+    en: 'The daemon on this host is a standby, and no active daemon has reported recently, so new changes may not be backed up.',
     zh: '本机的守护进程是备用守护进程，且没有活动守护进程续期租约，新的变更可能没有备份。',
   },
   advice: {
@@ -83,7 +86,7 @@ const STANDING_BY: ProblemTexts = {
 const FLEET_SILENT: ProblemTexts = {
   message: { en: `${SERVICES_SILENT.en}.`, zh: `${SERVICES_SILENT.zh}。` },
   advice: withNatsDiskAdvice({
-    en: 'Otherwise, make sure that NATS and a restorer are running.',
+    en: 'Otherwise, make sure that NATS and a restorer service are running.',
     zh: '否则请确认 NATS 与 restorer 正在运行。',
   }),
   lead: CHECK,
@@ -168,7 +171,7 @@ export const SERVICE_PROBLEMS = {
       const cause = reason && describeCause(reason).cause;
       return {
         message: {
-          en: `The machine ${host} cannot run its tasks (${services.join(', ')}), so another machine runs them.${cause ? ` ${cause.en}.` : ''}`,
+          en: `The machine ${host} cannot run its backup tasks (${services.join(', ')}), so another machine runs them.${cause ? ` ${cause.en}.` : ''}`,
           zh: `机器 ${host} 无法执行其任务（${services.join('、')}），这些任务由另一台机器完成。${cause ? `${cause.zh}。` : ''}`,
         },
         advice: {
@@ -198,7 +201,7 @@ export const SERVICE_PROBLEMS = {
           }
         : {
             message: {
-              en: `The host ${rival} has replaced ${host} as the backup host, but its etcd has a diverged history, so a restore requires you to choose between the backups of the two hosts.`,
+              en: `The host ${rival} has replaced ${host} as the backup host, but the etcd histories on the two hosts have diverged, so a restore requires you to choose between the backups of the two hosts.`,
               zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
             },
             advice: (say) => ({
@@ -220,7 +223,7 @@ export const SERVICE_PROBLEMS = {
           : { en: '', zh: '' };
       return {
         message: {
-          en: 'NATS has no data of this fleet, so new changes are not backed up.',
+          en: 'NATS has no data of this fleet (the clusters that etcd-ops backs up), so new changes are not backed up.',
           zh: 'NATS 中没有该多集群部署的数据，因此新的变更没有备份。',
         },
         // A server that starts on a full disk cannot load its streams, and looks empty.
@@ -239,7 +242,7 @@ export const SERVICE_PROBLEMS = {
     describe: ({ service, isOfDaemon }) => {
       const { en, zh } = WORK_OF[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
       return {
-        message: { en: `No ${service} is running, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
+        message: { en: `No ${service} service is running, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
         ...(isOfDaemon
           ? STARTS_ITSELF
           : { advice: { en: 'Start the service:', zh: '请启动该服务：' }, command: ['service', service] }),
@@ -309,11 +312,11 @@ export const SERVICE_PROBLEMS = {
       failure === undefined
         ? {
             message: {
-              en: 'No watcher is capturing the changes of this cluster.',
+              en: 'No watcher service is capturing the changes of this cluster.',
               zh: '没有 watcher 捕获该集群的变更。',
             },
             advice: withNatsDiskAdvice({
-              en: 'A running watcher picks up the cluster within seconds. To see which services are running:',
+              en: 'If a watcher service is running, it starts capturing within seconds. To see which services are running:',
               zh: '只要有 watcher 在运行，几秒内就会接手。查看哪些服务在运行：',
             }),
             command: ['status'],
@@ -381,7 +384,7 @@ export const SERVICE_PROBLEMS = {
         zh: `镜像 ${mirror} 有 ${formatCount(keys)} 个 key 与源集群不一致。`,
       },
       advice: {
-        en: 'To list the keys, run `etcd-ops mirror status` with the flags of that mirror. To see its target and lag:',
+        en: 'To list the keys, run `etcd-ops mirror status` with the flags of that mirror. To see the target cluster and the lag of the mirror:',
         zh: '带上该镜像的参数执行 `etcd-ops mirror status` 可列出这些 key。查看其目标与延迟：',
       },
       command: ['status', '--verbose'],

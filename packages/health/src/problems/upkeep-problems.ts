@@ -69,7 +69,7 @@ export const UPKEEP_PROBLEMS = {
         zh: `镜像 ${mirror} 没有报告，其目标集群可能已落后。`,
       },
       advice: {
-        en: 'Check that the mirror process is running and can reach the target cluster. If the mirror is no longer used, run `etcd-ops mirror promote --from-repository` with its flags to clear this warning. The warning also clears after a week without reports. To see its target:',
+        en: 'Check that the mirror process is running and can reach the target cluster. If the mirror is no longer used, run `etcd-ops mirror promote --from-repository` with its flags to clear this warning. The warning also clears after a week without reports. To see the target cluster of the mirror:',
         zh: '请确认其进程在运行且能访问目标集群。若已不再使用，可带上其参数执行 `etcd-ops mirror promote --from-repository` 结束此警告；持续一周没有报告后警告也会消失。查看其目标：',
       },
       command: ['status', '--verbose'],
