@@ -48,7 +48,7 @@ async function openEnded(bus: Bus): Promise<BusEndedSessions> {
     } catch (cause) {
       throw new EtcdOpsError('BUS_FAILED', {
         message: {
-          en: 'This NATS server has no bucket for the users of the console',
+          en: 'This NATS server has no key-value bucket for the users of the console',
           zh: '该 NATS 服务器上没有用于保存控制台用户的 bucket',
         },
         remedy: {

@@ -162,7 +162,7 @@ function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'manage
 
 function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
-    message: `The cluster ${name} was changed in the meantime${revision === undefined ? '' : `: its configuration is at revision ${revision}`}; nothing was written`,
+    message: `The configuration of the cluster ${name} was changed in the meantime${revision === undefined ? '' : `, and is now at revision ${revision}`}; nothing was written`,
     facts: { cluster: name },
   });
 }
@@ -216,7 +216,7 @@ function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
   const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');
   return [
     {
-      en: `${name} has fields that this version cannot read: ${fields}`,
+      en: `The configuration of ${name} has fields that this version of etcd-ops cannot read: ${fields}`,
       zh: `${name} 含有本版本无法读取的字段：${fields}`,
     },
   ];

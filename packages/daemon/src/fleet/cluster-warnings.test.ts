@@ -14,7 +14,10 @@ test("warns about endpoints of other clusters in any notation, but not about the
     spec('new', 'etcd-1:2379'),
   ];
   expect(sharedEndpoints(spec('new', 'https://etcd-1:2379', 'etcd-4:2379'), others)).toEqual([
-    { en: 'https://etcd-1:2379 already belongs to the cluster one', zh: 'https://etcd-1:2379 已属于集群 one' },
+    {
+      en: 'the endpoint https://etcd-1:2379 already belongs to the cluster one',
+      zh: 'https://etcd-1:2379 已属于集群 one',
+    },
   ]);
   expect(sharedEndpoints(spec('new', 'etcd-4:2379'), others)).toEqual([]);
 });

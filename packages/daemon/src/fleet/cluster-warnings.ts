@@ -17,7 +17,7 @@ export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[
         ? []
         : [
             {
-              en: `${shared.join(', ')} already belongs to the cluster ${name}`,
+              en: `the endpoint ${shared.join(', ')} already belongs to the cluster ${name}`,
               zh: `${shared.join('、')} 已属于集群 ${name}`,
             },
           ];

@@ -188,7 +188,7 @@ describe('valid YAML that cannot be converted to data', () => {
 
   test('a second document', () => {
     expect(problems(`${GOOD}---\n${GOOD}`)).toEqual([
-      expect.stringMatching(/^fleet\.yaml, line \d+: a second document begins here, after ---$/),
+      expect.stringMatching(/^fleet\.yaml, line \d+: a second YAML document begins here, after ---$/),
     ]);
   });
 });

@@ -14,7 +14,7 @@ import { resolveSpec } from './resolve-spec.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
 
 const SECOND_DOCUMENT = {
-  problem: { en: 'a second document begins here, after ---', zh: '--- 之后出现了第二个文档' },
+  problem: { en: 'a second YAML document begins here, after ---', zh: '--- 之后出现了第二个文档' },
   remedy: {
     en: 'List all clusters under one `clusters:` key, or put each YAML document in its own file.',
     zh: '请把所有集群写在同一个 `clusters:` 下，或每个文档单独存为一个文件。',

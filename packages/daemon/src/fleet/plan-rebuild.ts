@@ -69,19 +69,24 @@ function planStep(
     return {
       cluster,
       action: 'unreadable',
-      warnings: [{ en: problem ?? 'it cannot be read', zh: `无法读取${problem === undefined ? '' : `：${problem}`}` }],
+      warnings: [
+        {
+          en: problem ?? 'the configuration cannot be read',
+          zh: `无法读取${problem === undefined ? '' : `：${problem}`}`,
+        },
+      ],
     };
   }
   const warnings = sharedEndpoints(spec, others);
   if (unknown.length > 0) {
     warnings.push({
-      en: `a newer version wrote fields that are ignored: ${unknown.join(', ')}`,
+      en: `a newer version of etcd-ops wrote fields that this version ignores: ${unknown.join(', ')}`,
       zh: `较新版本写入的字段将被忽略：${unknown.join('、')}`,
     });
   }
   if (!options.thisStore && !isSamePlace(spec.store, place)) {
     warnings.push({
-      en: `the cluster is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; see --this-store`,
+      en: `the cluster is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; to use the store in which it was found, add --this-store`,
       zh: `它配置为备份到 ${describeStoreSpec(spec.store)}，而非找到其配置的存储；参见 --this-store`,
     });
   }

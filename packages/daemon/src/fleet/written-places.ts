@@ -59,13 +59,13 @@ function parseStoreLocation(
   }
   if (folder !== undefined && prefix !== undefined) {
     throw new ValueError({
-      en: `${written} includes a folder in the bucket, and prefix is set too; use only one of them.`,
+      en: `${written} includes a folder in the bucket, and the setting "prefix" is set too; use only one of them.`,
       zh: `${written} 中包含 bucket 内的目录，prefix 也是；请只保留一个。`,
     });
   }
   if (account !== undefined && (givenAccount ?? account) !== account) {
     throw new ValueError({
-      en: `${written} includes the account ${account}, but the setting account names a different one; use only one of them.`,
+      en: `${written} includes the account ${account}, but the setting "account" names a different one; use only one of them.`,
       zh: `${written} 中的账户是 ${account}，而 account 指定了另一个；请只保留一个。`,
     });
   }

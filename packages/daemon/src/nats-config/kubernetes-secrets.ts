@@ -43,7 +43,7 @@ export function secretsInKubernetes(namespace: string): NatsSecrets {
     refusalOf(owner, error) {
       if (!(error instanceof EtcdOpsError) || error.facts['status'] !== 403) return undefined;
       return {
-        en: `access to ${placeOf(owner)} is forbidden; upgrade the chart, too`,
+        en: `access to ${placeOf(owner)} is forbidden; upgrade the Helm chart too, because it grants that access`,
         zh: `无权访问 ${placeOf(owner)}；请同时升级 chart`,
       };
     },

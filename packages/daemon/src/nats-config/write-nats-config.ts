@@ -110,7 +110,7 @@ function parseNode(text: string): Node {
   const [, name, host] = /^([A-Za-z0-9_-]{1,64})=([A-Za-z0-9._-]{1,253})$/.exec(text) ?? [];
   if (name !== undefined && host !== undefined) return { name, host };
   throw new EtcdOpsError('USAGE', {
-    message: { en: `${JSON.stringify(text)} is not a node`, zh: `${JSON.stringify(text)} 不是节点` },
+    message: { en: `${JSON.stringify(text)} is not a valid value for --node`, zh: `${JSON.stringify(text)} 不是节点` },
     remedy: {
       en: 'Write each node as name=host, for example --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.',
       zh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。',

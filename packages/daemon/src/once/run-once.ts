@@ -125,7 +125,7 @@ function startServices({ stateDir, cluster, logger, nats }: OnceOptions, service
 
 function backupRunning(stateDir: string, { daemonPid }: ConnectionFile): EtcdOpsError {
   return new EtcdOpsError('BACKUP_RUNNING', {
-    message: `Another \`snapshot --once\` (process ${daemonPid}) is running on ${stateDir}`,
+    message: `Another \`snapshot --once\` (process ${daemonPid}) is using the state directory ${stateDir}`,
     facts: { path: stateDir },
   });
 }

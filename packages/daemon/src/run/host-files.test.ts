@@ -36,7 +36,7 @@ test('files are backed up only to recipients whose keys no service holds', async
   const refused = [
     [{}, '--with-files needs --files-recipients'],
     [{ filesRecipients: [OWN, BACKUP] }, 'is also a recipient of the etcd backups'],
-    [{ filesRecipients: [SERVICE] }, '--identity-file gives the services its private key'],
+    [{ filesRecipients: [SERVICE] }, '--identity-file gives its private key to the backup services'],
     [{ filesRecipients: [OWN], filesHost: 'x'.repeat(65) }, 'has more than 64 bytes'],
   ] as const;
   for (const [options, message] of refused) {

@@ -244,7 +244,7 @@ async function ownRecipients(
           zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,
         }
       : {
-          en: `--files-recipients: ${shared}... cannot be used, because --identity-file gives the services its private key`,
+          en: `--files-recipients: ${shared}... cannot be used, because --identity-file gives its private key to the backup services`,
           zh: `--files-recipients：--identity-file 把 ${shared}... 的密钥交给了各服务`,
         },
     remedy: {

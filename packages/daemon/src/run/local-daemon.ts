@@ -14,7 +14,7 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
   if (await isForbidden(join(stateDir, 'nats.json'))) {
     throw new EtcdOpsError('BUS_UNREACHABLE', {
       message: {
-        en: `The state directory ${stateDir} belongs to another user, so this command cannot connect to its daemon`,
+        en: `The state directory ${stateDir} belongs to another user, so this command cannot connect to the daemon that uses the directory`,
         zh: `状态目录 ${stateDir} 属于另一个用户，因此本命令无法连接其守护进程`,
       },
       remedy: {

@@ -102,7 +102,7 @@ export async function readSealedFiles(path: string, nowMs = Date.now()): Promise
     return sealed;
   }
   const message = {
-    en: `etcd-ops-host-files.timer has not renewed ${path}`,
+    en: `etcd-ops-host-files.timer has not renewed ${path}, the encrypted copy of this host's files`,
     zh: `etcd-ops-host-files.timer 未更新 ${path}`,
   };
   throw new EtcdOpsError('HOST_FILES_REFUSED', { message, remedy });

@@ -101,7 +101,7 @@ export class StreamGuard {
     this.#refusedBytes.set(cluster, frameBytes);
     throw new EtcdOpsError('DISK_FAILED', {
       message: {
-        en: `The disk of ${stateDir} is full, except for the space that is reserved for etcd`,
+        en: `The disk that contains ${stateDir} is full, except for the space that is reserved for etcd`,
         zh: `${stateDir} 所在的磁盘只剩下为 etcd 预留的空间`,
       },
       remedy: {

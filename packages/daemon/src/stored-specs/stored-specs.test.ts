@@ -57,10 +57,10 @@ test('reads the configurations of a store, whatever else it contains', async () 
   const problems = Object.fromEntries(found.flatMap(({ cluster, problem }) => (problem ? [[cluster, problem]] : [])));
   expect(problems).toEqual({
     bare: 'its record cluster.json is missing',
-    old: 'its record holds no configuration',
+    old: 'its record cluster.json holds no configuration',
     later: expect.stringMatching(/its configuration has version 2, and this etcd-ops reads version 1/),
     wrong: expect.stringMatching(/cannot read its configuration: endpoints: /),
-    other: 'its record belongs to prod',
+    other: 'its record cluster.json belongs to prod',
     torn: expect.stringMatching(/not JSON/),
   });
 });

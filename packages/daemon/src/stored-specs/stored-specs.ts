@@ -45,7 +45,11 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
       if (!isEtcdOpsError(error, 'STORE_DENIED')) {
         throw error;
       }
-      return { cluster, problem: 'these credentials may not read its folder', denial: error };
+      return {
+        cluster,
+        problem: 'these credentials are not allowed to read the folder of this cluster',
+        denial: error,
+      };
     });
     if (read !== undefined) found.push(read);
   }
@@ -59,9 +63,9 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
 export async function readStoredSpec(store: ObjectStore, cluster: string): Promise<StoredConfiguration | undefined> {
   try {
     const record = decodeClusterRecord(await store.get(clusterRecordKey(cluster), { bytesMax: RECORD_BYTES_MAX }));
-    if (record.spec === undefined) return { cluster, problem: 'its record holds no configuration' };
+    if (record.spec === undefined) return { cluster, problem: 'its record cluster.json holds no configuration' };
     const { value: spec, unknown } = readTolerantly(clusterSpecSchema, record.spec, 'its configuration');
-    if (spec.name !== cluster) return { cluster, problem: `its record belongs to ${spec.name}` };
+    if (spec.name !== cluster) return { cluster, problem: `its record cluster.json belongs to ${spec.name}` };
     return {
       cluster,
       spec,
@@ -73,7 +77,7 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
       return (await hasFull(store, cluster)) ? { cluster, problem: 'its record cluster.json is missing' } : undefined;
     }
     if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) {
-      return { cluster, problem: `this version cannot read its configuration: ${reasonOf(error)}` };
+      return { cluster, problem: `this version of etcd-ops cannot read its configuration: ${reasonOf(error)}` };
     }
     if (isArchived(error) || isDamagedRecord(error)) {
       return { cluster, problem: describeError(error) };

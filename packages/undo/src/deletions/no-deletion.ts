@@ -19,7 +19,7 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
   const remedy = (say: Surface): string[] => [
     ...(older === undefined
       ? []
-      : [`If it was deleted before the cluster was restored, add ${say.option('timeline', older)}.`]),
+      : [`If the deletion happened before the cluster was restored, add ${say.option('timeline', older)}.`]),
     overwritten(say).en,
     isByKey
       ? 'Check the spelling: keys are compared byte by byte. Write a binary key as `etcdctl get --hex` prints it.'

@@ -107,7 +107,7 @@ function hasDeletionBegun({ stored }: DecodedKey): boolean {
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The selected keys are larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
+      en: `The selected keys are together larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
       zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
     },
     remedy: {

@@ -88,7 +88,7 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
   if (from !== undefined && names.length === 1 && from !== to) return from;
   throw new EtcdOpsError('USAGE', {
     message: (say) => ({
-      en: `${say.option('to-namespace', to)} needs objects from exactly one other namespace, but the selection has ${names.join(', ') || 'none'}`,
+      en: `${say.option('to-namespace', to)} copies objects from exactly one other namespace, but the namespaces of the selected objects are: ${names.join(', ') || 'none'}`,
       zh: `--to-namespace ${to} 只接受来自另一个命名空间的对象，而当前选中的命名空间为：${names.join('、') || '无'}`,
     }),
     remedy: (say) => ({

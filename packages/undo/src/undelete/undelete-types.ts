@@ -31,7 +31,7 @@ export function nameOfKey(key: Uint8Array): string {
 
 /** The reasons why a key from the backup is not written. Keys with a reason in {@link ACCEPTABLE} can be restored anyway. */
 export const LEFT_OUT = {
-  changed: 'it was changed since',
+  changed: 'it was changed after the chosen point in time',
   recreated: 'it has since been recreated with different content',
   identity: 'it has since been recreated, and the new object cannot be given the old content',
   volume: 'claims and volumes that exist are never overwritten',
@@ -42,8 +42,9 @@ export const LEFT_OUT = {
   generated: 'controllers recreate it',
   ephemeral: 'it is short-lived, and only the process that wrote it can renew it',
   event: 'events only record the past',
-  allocation: 'the API server repairs it',
-  'deleted-then': 'it was already being deleted, and the backup has no value from before the deletion',
+  allocation: 'the API server rebuilds this allocation record by itself',
+  'deleted-then':
+    'it was already being deleted at the chosen point in time, and the backup has no value from before the deletion',
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
   // Only the restorer service of version 0.2 returns this reason.
@@ -65,7 +66,7 @@ export const LEFT_OUT = {
   finished: 'it had already finished, and would run again if it were restored',
   snapshot: 'it cannot be bound to its old VolumeSnapshotContent, so a new snapshot would be taken under its name',
   'no-object': 'it is not a valid Kubernetes object',
-  'not-copied': 'it belongs to the whole cluster or to a Helm release, and is not copied',
+  'not-copied': 'it is cluster-scoped or belongs to a Helm release, so it is not copied',
   'needs-api': 'only the API server can create a copy of it',
   refused: 'the API server denies access to it',
 } as const;

@@ -240,7 +240,7 @@ class StepWriter {
 function tooLarge({ key, value }: WriteStep): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
+      en: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than etcd's --max-request-bytes allows`,
       zh: `etcd 拒绝了 ${nameOfKey(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
     },
     remedy: {

@@ -139,7 +139,7 @@ export class TakeoverCheck {
         zh: `本机可能是 ${host} 的克隆，仓库 ${cluster} 最后由该主机写入`,
       },
       remedy: {
-        en: `This daemon becomes active ${seconds} s after it started, unless the daemon on ${host} writes to the repository again before then. If this host is a clone, stop this daemon.`,
+        en: `This daemon becomes active and begins writing backups ${seconds} s after it started, unless the daemon on ${host} writes to the repository again before then. If this host is a clone, stop this daemon.`,
         zh: `若 ${host} 上的守护进程没有恢复运行，本守护进程将在启动 ${seconds} 秒后成为活动守护进程。若本机是克隆，请停止本守护进程。`,
       },
       facts: { cluster, host },

@@ -144,19 +144,19 @@ export class FenceFiles {
         zh: `${host} 上的守护进程使用相同的守护进程 ID，因此两台主机中有一台是克隆`,
       },
       diverged: {
-        en: `the history of its etcd has diverged from the history that the daemon on ${host} backs up`,
+        en: `the history of the etcd on ${own} has diverged from the history that the daemon on ${host} backs up`,
         zh: `其 etcd 的历史与 ${host} 上的守护进程所备份的历史已分叉`,
       },
     }[reason];
     return new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
-        en: `The host ${own} is fenced and writes nothing to the repository ${cluster}: ${why.en}`,
+        en: `The host ${own} is fenced (blocked) and writes nothing to the repository ${cluster}: ${why.en}`,
         zh: `主机 ${own} 已被隔离，不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
       },
       remedy: (say) =>
         disputes !== undefined
           ? {
-              en: `Another host has taken over the repository. The etcd histories of the two hosts have diverged, and you must choose one. Until you do, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command with which you choose.`,
+              en: `Another host has taken over the repository. The etcd histories of the two hosts have diverged, and you must choose one. Until you do, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command for each choice.`,
               zh: `另一台主机已接管该仓库。在您从两个历史中做出选择之前，${own} 会备份到目录 displaced-${disputes}。请运行 ${say.command('status')} 查看用于选择的命令。`,
             }
           : {

@@ -26,7 +26,7 @@ export function repositoryInUse(
     ? 'If both daemons back up the same cluster, this daemon also starts backing it up after the other daemon has uploaded its next changes. Otherwise, give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
-    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
+    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced (blocked from writing backups)' : ''}`,
     remedy: fence
       ? remedyOfFence(cluster, fence)
       : `${joining} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, this daemon takes over automatically, at most ${minutes} min after the other daemon was last active.`,
@@ -47,7 +47,7 @@ function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Reme
     const order = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
     return wasDisplaced
       ? {
-          en: `This cluster was backed up to the repository first, but the other cluster has taken the repository over. If the other cluster is a copy, stop its backups, and then take the repository back: ${order}.`,
+          en: `This cluster was backed up to the repository first, but another cluster has since taken the repository over. If the other cluster is a copy, stop its backups, and then take the repository back: ${order}.`,
           zh: `本集群先备份到该仓库，但另一个集群已接管该仓库。若另一个集群是副本，请先停止它的备份，再收回仓库：${order}。`,
         }
       : {

@@ -43,7 +43,7 @@ export interface ExplainedPlan {
 }
 
 const ROOM_UNKNOWN = {
-  en: 'This NATS does not report its free storage. `apply` reserves storage for all streams before it changes any cluster.',
+  en: 'This NATS server does not report its free storage. `apply` reserves storage for all streams before it changes any cluster.',
   zh: '无法得知该 NATS 的剩余空间。`apply` 会先为所有流预留空间，再更改集群。',
 };
 

@@ -56,7 +56,10 @@ test.for<[object, RegExp]>([
   [{ store: folder('/far'), destinations: [] }, /Backups in Local \/far that the new retention/],
   [copy('renamed', '/far'), /periodMs The services use/],
   [copy('far', '/far', { keepLast: 1 }), /^destinations.far.retention.keepLast Backups in Local \/far/],
-  [{ snapshots: { deltaPeriodMs: 0 }, proof: { enabled: false } }, /Deltas are turned off.*test restores stop/],
+  [
+    { snapshots: { deltaPeriodMs: 0 }, proof: { enabled: false } },
+    /Deltas \(incremental backups\) are turned off.*test restores stop/,
+  ],
   [{ labels: { constructor: 'x' } }, /^labels.constructor /],
 ])('explains %j', async ([fields, expected]) => {
   expect(await explained(specOf(fields))).toMatch(expected);

@@ -115,7 +115,7 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
     if (reduced !== undefined) {
       const [count, value] = [numberOf(reduced.clusters.length, 'cluster'), `${reduced.bytesMax / 2 ** 20}MiB`];
       texts.push({
-        en: `NATS has too little storage for the default of 1GiB, so eventBytesMax is ${value} for ${count.en}.`,
+        en: `NATS has too little storage for the default queue size of 1GiB per cluster, so eventBytesMax is ${value} for ${count.en}.`,
         zh: `NATS 的存储空间不足以使用默认的 1GiB，因此 ${count.zh}的 eventBytesMax 为 ${value}。`,
       });
     }
@@ -141,7 +141,7 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
       'change',
       [step],
       [{ path: ['bytesMax'], before: before.bytesMax, after: after.bytesMax }],
-      [{ en: 'The stream is reset to its configured size.', zh: '该流恢复为配置的大小。' }],
+      [{ en: 'The size limit of the NATS stream is reset to its configured value.', zh: '该流恢复为配置的大小。' }],
     );
   }
   return entries;

@@ -32,9 +32,12 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   encryption: explainEncryption,
   identityFile: ({ before: { identityFile } }) => [
     identityFile === undefined
-      ? { en: 'The restorers need this key file on their hosts.', zh: 'restorer 所在的主机上需要有该密钥文件。' }
+      ? {
+          en: 'The restorer services need this key file on their hosts.',
+          zh: 'restorer 所在的主机上需要有该密钥文件。',
+        }
       : {
-          en: `The restorers no longer read ${identityFile}. They can therefore no longer restore, verify or merge any backup that needs a key from this file.`,
+          en: `The restorer services no longer read ${identityFile}. They can therefore no longer restore, verify or merge any backup that needs a key from this file.`,
           zh: `restorer 不再读取 ${identityFile}。只能用其中密钥打开的备份，缺少这些密钥就无法恢复、验证或合并。`,
         },
   ],
@@ -53,7 +56,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   ),
   proof: explainToggle(
     'proof',
-    { en: 'The restorers run test restores on this schedule.', zh: 'restorer 将按该计划执行恢复测试。' },
+    { en: 'The restorer services run test restores on this schedule.', zh: 'restorer 将按该计划执行恢复测试。' },
     {
       en: 'Scheduled test restores stop, so a damaged backup may go unnoticed until you need to restore it.',
       zh: '定时恢复测试停止，损坏的备份可能到恢复时才被发现。',
@@ -61,20 +64,23 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   ),
   merging: explainToggle(
     'merging',
-    { en: 'The restorers merge small deltas.', zh: 'restorer 将合并小的增量备份。' },
     {
-      en: 'Small deltas are no longer merged, so restores read more objects.',
+      en: 'The restorer services merge small deltas (incremental backups) into larger files.',
+      zh: 'restorer 将合并小的增量备份。',
+    },
+    {
+      en: 'Small deltas (incremental backups) are no longer merged, so a restore has to read more files.',
       zh: '不再合并小的增量备份，恢复时要读取更多对象。',
     },
   ),
   compaction: ({ after }) => [
     after.compaction === undefined
       ? {
-          en: 'The fleet no longer compacts this etcd. The history in etcd keeps growing unless another program compacts it.',
+          en: 'etcd-ops no longer compacts this etcd. The history in etcd keeps growing unless another program compacts it.',
           zh: '不再压缩该 etcd 的历史；若没有其他程序压缩，历史将持续增长。',
         }
       : {
-          en: 'The fleet compacts old revisions in etcd, but only after they have been backed up. After that, clients cannot read or watch the compacted revisions.',
+          en: 'etcd-ops compacts old revisions in etcd, but only after they have been backed up. After that, clients cannot read or watch the compacted revisions.',
           zh: '更早的历史写入存储后即在 etcd 中压缩，此后客户端无法再读取或监听。',
         },
   ],
@@ -96,7 +102,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
     const size = formatBytes(after.eventBytesMax);
     return [
       {
-        en: `While the store is unreachable, capture pauses once the backlog reaches ${size}. A single revision larger than this limit cannot be captured.`,
+        en: `While the store is unreachable, changes are queued, and capture pauses once this backlog reaches ${size}. A single revision larger than this limit cannot be captured.`,
         zh: `存储不可用时，变更累积到 ${size} 后捕获暂停。大于该值的 revision 无法捕获。`,
       },
     ];
@@ -108,7 +114,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
           zh: '已经完成的接管不会被撤销。',
         }
       : {
-          en: `This cluster may be fenced, which means that it must not write to a repository that another daemon or fleet uses. If the ID of that fence is ${takeOver}, this cluster takes over the repository once the other daemon or fleet has stopped writing.`,
+          en: `The backups of this cluster may be blocked (fenced), because another daemon or fleet uses the same repository. If that block has the ID ${takeOver}, this cluster takes over the repository once the other daemon or fleet has stopped writing.`,
           zh: `若本集群的隔离标识为 ${takeOver}，则在另一个守护进程或多集群部署停止写入后接管该仓库。`,
         },
   ],
@@ -167,7 +173,12 @@ export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['s
     },
     ...(keys === undefined
       ? []
-      : [{ en: `To decrypt these backups, you need the key of ${keys.en}.`, zh: `解密它们需要 ${keys.zh} 的密钥。` }]),
+      : [
+          {
+            en: `To decrypt these backups, you need the private key of ${keys.en}.`,
+            zh: `解密它们需要 ${keys.zh} 的密钥。`,
+          },
+        ]),
   ];
 }
 
@@ -202,7 +213,7 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
   return [
     {
-      en: `New backups go to ${place}, and existing backups are not moved there. The fleet cannot restore this cluster until the new store has a full snapshot.`,
+      en: `New backups go to ${place}, and existing backups are not moved there. The restorer services cannot restore this cluster until the new store has a full snapshot.`,
       zh: `新的备份写入 ${place}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
     },
     ...(promoted === undefined
@@ -219,7 +230,7 @@ async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
   return [
     after.deltaPeriodMs === 0
       ? {
-          en: 'Deltas are turned off, so from now on you can restore only to the points in time of full snapshots.',
+          en: 'Deltas (incremental backups) are turned off, so from now on you can restore only to the points in time of full snapshots.',
           zh: '增量备份停止，此后只能恢复到各全量备份的时间点。',
         }
       : { en: `Changes are uploaded to the store every ${period}.`, zh: `变更每 ${period} 上传到存储一次。` },
@@ -236,7 +247,7 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
           zh: '新的备份不再加密；scheduler 会立即安排一次全量备份。',
         }
       : {
-          en: 'The scheduler requests a full snapshot that is encrypted to the new recipients. The restorers need the private key of one of these recipients.',
+          en: 'The scheduler requests a full snapshot that is encrypted to the new recipients (public keys). The restorer services need the private key of one of these recipients.',
           zh: 'scheduler 会为新的接收者安排一次全量备份。restorer 需要其中一个接收者的密钥。',
         },
   ];

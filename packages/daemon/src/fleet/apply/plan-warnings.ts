@@ -87,7 +87,7 @@ export function natsWarnings(
   }
   if (isNew) {
     warnings.push({
-      en: 'This NATS has no fleet yet. If it replaces an earlier NATS, that NATS may have had clusters that are not in this file. To register them again, run `etcd-ops fleet rebuild` for each backup store of those clusters.',
+      en: 'This NATS has no fleet yet, so no clusters are registered in it. If it replaces an earlier NATS, clusters that are not in this file may have been registered there. To register those clusters again, run `etcd-ops fleet rebuild` for each backup store of those clusters.',
       zh: '该 NATS 上还没有任何集群。若它取代了另一个 NATS，且有集群不在此文件中，请对其所在的每个存储执行 `etcd-ops fleet rebuild`。',
     });
   }
@@ -103,7 +103,7 @@ export function ignoredSettings({ version: _version, nats: _nats, ...others }: F
   if (names.length === 0) return [];
   return [
     {
-      en: `Only \`up\` reads ${names.join(', ')} from this file. Services that run as separate processes read these settings from their environment variables.`,
+      en: `Only the \`up\` command reads ${names.join(', ')} from this file. Services that run as separate processes read these settings from their environment variables.`,
       zh: `此文件中的 ${names.join('、')} 只有 \`up\` 会读取。独立运行的服务从各自的环境变量读取这类设置。`,
     },
   ];

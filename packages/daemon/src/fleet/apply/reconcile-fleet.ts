@@ -111,7 +111,7 @@ async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<nu
 function keepsChanging(name: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
     message: {
-      en: `Another process keeps changing ${name}, so not all changes were applied`,
+      en: `Another process keeps changing the configuration of ${name}, so not all changes were applied`,
       zh: `另一个进程在不断更改 ${name}，因此未能全部应用`,
     },
     remedy: {
