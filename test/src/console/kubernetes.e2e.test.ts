@@ -81,7 +81,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete all of shop…' }));
   await pressByKeyboard(page, page.getByRole('button', { name: 'Keep the volume now' }));
   await page.getByText(/kept with the policy Retain/).waitFor();
-  await page.getByText(/^UNKNOWN: Kubernetes had already released disk/).waitFor();
+  await page.getByText(/^UNKNOWN: Kubernetes had already released the volume disk/).waitFor();
   expect(await call('GET', DISK)).toMatchObject({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
   let knownRevision = 0;
   page.on('response', (answer) => {

@@ -22,7 +22,7 @@ test('a member that starts for the first time after the first backup is told the
   const ensure = ['ensure', ...repository, ...own, '--initial-cluster-token', 'one', '--allow-new', '-o', 'json'];
   const refused = await runCli(ensure);
   expect(refused.exitCode, refused.stderr).toBe(7);
-  const [, told] = /starts for the first time, give (\S+) to ensure/.exec(refused.stderr) ?? [];
+  const [, told] = /starts for the first time, give (\S+) to the ensure command/.exec(refused.stderr) ?? [];
   expect(told, refused.stderr).toBe('--initial-cluster-state=existing');
   const joins = await runCli([...ensure, told!]);
   expect(JSON.parse(joins.stdout)).toMatchObject({ action: 'joins' });

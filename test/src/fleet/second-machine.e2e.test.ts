@@ -109,12 +109,14 @@ test(
       for (const kind of ['full', 'gc', 'defrag', 'verify'] as const) await tasks.order(kind);
       expect(await restore({ allMembers: true })).toMatchObject({ state: 'done', host: 'one' });
     }
-    expect((await runCli(['status', '--nats', nats.url])).stdout).toContain('The machine two cannot run its tasks');
+    expect((await runCli(['status', '--nats', nats.url])).stdout).toContain(
+      'The machine two cannot run its backup tasks',
+    );
     expect((await runCli(['status', '--nats', nats.url], { env: CHINESE })).stdout).toContain(
       '机器 two 无法执行其任务',
     );
     await eventually(
-      () => webhook.calls.some(({ body }) => body.includes('The machine two cannot run its tasks')),
+      () => webhook.calls.some(({ body }) => body.includes('The machine two cannot run its backup tasks')),
       WAIT,
     );
     expect(webhook.calls.filter(({ body }) => body.includes('store-unreadable'))).toEqual([]);

@@ -152,7 +152,7 @@ describe('a mirror in trouble', () => {
     const second = await post(source, 'kv/deleterange', { key: btoa('/cfg/b') });
     const last = await put(source, '/last');
 
-    const forked = { code: 'USAGE', exitCode: 2, says: /the source has started timeline 2/ };
+    const forked = { code: 'USAGE', exitCode: 2, says: /the source cluster has started timeline 2/ };
     expectFailure(await runCli(['mirror', 'skip', '--deletions-below', '/cfg/', ...flags]), forked);
     const { stdout } = await succeed('mirror', 'skip', `${first},${second}`, ...flags);
     expect(stdout).toContain(`revision ${second}, timeline 2`);

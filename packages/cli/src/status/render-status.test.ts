@@ -129,7 +129,7 @@ test('problems come first, each with its age, its command and its page', () => {
   expect(text.split('\n').slice(0, 13)).toEqual([
     'prod: 3 problems',
     '',
-    'CRITICAL (seen just now): No uploader is running, so no full snapshots or deltas are uploaded.',
+    'CRITICAL (seen just now): No uploader service is running, so no full snapshots or deltas are uploaded.',
     '  Start the service:',
     '    etcd-ops service uploader',
     '  Manual: docs/operations/monitoring.md#backups-stand-still',

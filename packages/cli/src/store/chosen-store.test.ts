@@ -55,7 +55,7 @@ test('a missing configuration or destination is reported with a remedy', async (
     message: 'The cluster prod has no destination moon; it has near, far, offsite-copy',
   });
   for (const [cluster, why] of [
-    ['old', /its record holds no configuration/],
+    ['old', /its record cluster\.json holds no configuration/],
     ['unknown', /it contains no repository of unknown/],
   ] as const) {
     await expect(chosenStoreSpec(at.options(cluster, 'far'))).rejects.toMatchObject({

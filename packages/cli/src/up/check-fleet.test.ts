@@ -25,7 +25,7 @@ clusters:
     `one: tls.caFile: ${dir.file('no.pem')}: it contains nothing in PEM format`,
     `one: auth.passwordFile: ${dir.file('away')} cannot be read from this host (ENOENT)`,
     `two: auth.passwordFile: ${dir.file('empty')} is empty`,
-    'three: 10.0.0.1:2379 already belongs to the cluster one',
+    'three: the endpoint 10.0.0.1:2379 already belongs to the cluster one',
     `three: tls.caFile: ${dir.path} is a directory`,
   ]);
 });

@@ -78,7 +78,7 @@ export async function runRound(round: Round): Promise<string> {
       return leftMib < 0;
     });
     const [moreBytes, refused] = await Promise.all([churn(keys, after(30)), readPast(flags, env)]);
-    await eventually(() => webhook.calls.some(({ body }) => body.includes('The disk of')), PATIENCE);
+    await eventually(() => webhook.calls.some(({ body }) => body.includes('The disk that contains')), PATIENCE);
 
     rmSync(join(disk, 'other'), { force: true });
     proxy.faults.refuse = false;
