@@ -6,7 +6,7 @@ const dropped = new Warning('leasesDropped', { count: 3 });
 
 test('a warning is English in JSON, and translated from its facts', () => {
   expect(JSON.stringify([dropped])).toBe(
-    '["3 leases were dropped, so the keys that were attached to them will not expire."]',
+    '["3 leases were dropped from the restored database, so the keys that were attached to them will not expire."]',
   );
   expect(warningTexts(dropped).en).toBe(dropped.text);
   expect(warningTexts(dropped).zh).toBe('已丢弃 3 个租约：原先绑定它们的 key 不会过期。');

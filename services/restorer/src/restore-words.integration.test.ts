@@ -101,7 +101,7 @@ test('a member restored alone reports the revision that the others need, during 
   expect(heard.find(({ phase }) => phase === 'full')).toMatchObject({ revision: 2, timeline: 1 });
   expect(first).toMatchObject({ progress: { revision: 2, timeline: 1 }, summary: { revision: 2, timeline: 1 } });
   expect(first.summary!['warnings']).toEqual([
-    'Every other member must get the same revision: "revision":2,"timeline":1, even if there are newer backups when you restore those members.',
+    'Every other member must get the same revision: "revision":2,"timeline":1. Use that revision even if there are newer backups when you restore those members.',
   ]);
   // The warning names exactly the fields that the request accepts; with them, there is no warning.
   await source.etcdctl('put', 'b', 'v');

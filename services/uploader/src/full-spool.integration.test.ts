@@ -26,7 +26,7 @@ it('a full without room in the spool is reported, and taken once there is room',
   expect(failure).toMatchObject({
     code: 'SPOOL_FULL',
     message: expect.stringMatching(
-      /^There is not enough space in .*\/spool: the work needs at least 4504 TB but may use only [\d.]+ [MGT]B, because/,
+      /^There is not enough space in .*\/spool: this operation needs at least 4504 TB but may use only [\d.]+ [MGT]B, because/,
     ),
   });
   isVast = false;

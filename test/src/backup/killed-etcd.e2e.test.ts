@@ -58,7 +58,7 @@ test.each(reason === undefined ? distinctEtcdVersions() : [])(
     expect(JSON.parse(alone.stdout)).toMatchObject({
       revision: 1,
       warnings: expect.arrayContaining([
-        expect.stringMatching(/^No log was found beside the file: .* are missing here/),
+        expect.stringMatching(/^No write-ahead log was found beside the database file\. .* are missing here/),
       ]),
     });
   },

@@ -227,7 +227,7 @@ function defineTests(release: string): void {
     expect(report).toMatchObject({ revision: made.newest.revision, leases: { kept: 0, fromDeltas: 0, dropped: 1 } });
     const { revision, highestCaptured, explanation } = report['safeBump'] as Record<string, number | string>;
     expect(highestCaptured).toBe(made.newest.revision);
-    expect(explanation).toContain(`no watcher can have passed revision ${revision}`);
+    expect(explanation).toContain(`no watching client can have passed revision ${revision}`);
     using file = BoltFile.open(db);
     expect(readLeases(file).size).toBe(0);
     expect(readStoreInfo(file)).toMatchObject({ revision, scheduledCompact: revision });

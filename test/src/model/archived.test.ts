@@ -47,7 +47,7 @@ test.for([ARCHIVED, DENIED])('old objects with $code fail only what needs them, 
 test('retention keeps an archived chain whole, and removes nothing beside an archived pin', async () => {
   using world = new World();
   const cold = await withColdDay(world, ARCHIVED);
-  await expect(take(world, WEEK)).rejects.toThrow('what it protects is unknown');
+  await expect(take(world, WEEK)).rejects.toThrow('it is unknown which backups it protects from deletion');
   cold.delete([...cold].find((key) => key.includes('/pin/'))!);
   await take(world, WEEK);
   cold.clear();

@@ -208,7 +208,7 @@ test('--plan tries no write', async () => {
 
 test('the refusal of a withdrawn key names its file', async () => {
   const { failure, file } = await repeatInit({ saved: fileOf('withdrawn'), shell: shellOf('withdrawn') });
-  expect(failure).toContain(`they come from ${file}`);
+  expect(failure).toContain(`the credentials come from ${file}`);
 });
 
 test('a move with a new key keeps the former one for the copy of the earlier backups', async () => {

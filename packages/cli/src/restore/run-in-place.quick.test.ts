@@ -54,7 +54,7 @@ describe('restore --replace', skipFor(findBinary('etcd') === undefined ? missing
     const old = readFileSync(databaseOf(dataDir));
 
     const { movedTo, warnings } = await replace(dataDir);
-    expect(warnings.join()).toContain('The old data reaches revision 3');
+    expect(warnings.join()).toContain('The old data directory reaches revision 3');
     expect(readFileSync(databaseOf(movedTo[0]!)).equals(old)).toBe(true);
     expect(statSync(databaseOf(dataDir)).uid).toBe(uid);
     await etcd.restart();

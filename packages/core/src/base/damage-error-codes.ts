@@ -5,13 +5,13 @@ export const DAMAGE_ERROR_CODES = {
   BOLT_DAMAGED: {
     exit: 4,
     cause: 'A database file is corrupt: it violates the bbolt file format.',
-    remedy: 'Use another full snapshot; `list` shows the available snapshots.',
+    remedy: 'Use another full snapshot; `etcd-ops list` shows the available snapshots.',
     retriable: false,
   },
   MVCC_DAMAGED: {
     exit: 4,
     cause: 'A database file is a valid bbolt file, but its etcd data is corrupt.',
-    remedy: 'Use another full snapshot; `list` shows the available snapshots.',
+    remedy: 'Use another full snapshot; `etcd-ops list` shows the available snapshots.',
     retriable: false,
   },
   SNAPSHOT_HASH_MISMATCH: {
@@ -22,26 +22,28 @@ export const DAMAGE_ERROR_CODES = {
   },
   DELTA_DAMAGED: {
     exit: 4,
-    cause: 'A delta has an invalid format or fails a checksum.',
-    remedy: 'Restore to a revision before the damaged delta, or take a new full snapshot to begin a new backup chain.',
+    cause: 'A delta (incremental backup) has an invalid format or fails a checksum.',
+    remedy:
+      'Restore to a revision before the damaged delta, or take a new full snapshot, so that later restores do not need this delta.',
     retriable: false,
   },
   MANIFEST_DAMAGED: {
     exit: 4,
     cause: 'The manifest (metadata file) of a full snapshot is damaged: it has changed since it was written.',
-    remedy: 'Use another full snapshot; `list` shows the available snapshots.',
+    remedy: 'Use another full snapshot; `etcd-ops list` shows the available snapshots.',
     retriable: false,
   },
   OBJECT_DAMAGED: {
     exit: 4,
     cause: 'A backup or a snapshot file does not have the format, size or checksum that it should have.',
-    remedy: 'Use another full snapshot, and check the store.',
+    remedy: 'Use another full snapshot, and check the backup store for other damaged files.',
     retriable: false,
   },
   ROW_BLOCK_DAMAGED: {
     exit: 4,
     cause: 'A block of captured changes has an invalid format.',
-    remedy: 'Treat the backup object or NATS message that contains the block as damaged.',
+    remedy:
+      'Do not rely on the backup file or NATS message that contains this block, because its changes cannot be read.',
     retriable: false,
   },
   WAL_DAMAGED: {

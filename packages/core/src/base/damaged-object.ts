@@ -36,7 +36,7 @@ export class DamagedObjectError extends EtcdOpsError {
       cause: this.cause,
       facts: { newest: revision, timeline },
       remedy: (say) => ({
-        en: `Without this backup file, revision ${revision} of timeline ${timeline} is the newest that can be restored; select it with ${flags(say)}.`,
+        en: `Without this backup file, revision ${revision} of timeline ${timeline} is the newest that can be restored. To restore that revision, use ${flags(say)}.`,
         zh: `不使用该对象时，最新可恢复到 revision ${revision}：加上 ${flags(say)}。`,
       }),
     });

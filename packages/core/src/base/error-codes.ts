@@ -28,7 +28,7 @@ export const ERROR_CODES = {
 
   REVISION_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'No backup chain covers the requested revision.',
+    cause: 'No backup chain (a full snapshot and its incremental backups) covers the requested revision.',
     remedy: (say) =>
       `\`list\` shows the restorable ranges. Each restore of the cluster starts a new backup history, called a timeline. For a revision from an earlier timeline, select that timeline with ${say.option('timeline')}.`,
     retriable: false,
@@ -36,7 +36,7 @@ export const ERROR_CODES = {
   TIME_NOT_RESTORABLE: {
     exit: 5,
     cause: 'The backups have no restorable state for the requested point in time.',
-    remedy: '`list` shows the restorable times.',
+    remedy: '`etcd-ops list` shows the restorable times.',
     retriable: false,
   },
   NEWEST_NOT_RESTORABLE: {
@@ -50,9 +50,9 @@ export const ERROR_CODES = {
   LOSS_OPEN: {
     exit: 5,
     cause:
-      'etcd restarted without its data and was then backed up, so the newest backup does not contain the lost data.',
+      'etcd lost its data in a restart. The newest backup was taken after that restart, so it does not contain the lost data.',
     remedy: (say) =>
-      `Choose the state before or after the data loss with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
+      `The backups from before and after the data loss are separate histories (timelines). Choose one with ${say.option('timeline')}. If the loss was intended, run \`unpin\` to acknowledge it.`,
     retriable: false,
   },
   NO_BACKUP: {
@@ -66,12 +66,12 @@ export const ERROR_CODES = {
     cause:
       'No files of the selected host were backed up before this point in time. Host files, such as certificates, are backed up only when a full snapshot is taken.',
     remedy: (say) =>
-      `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files exist.`,
+      `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files are in the backups.`,
     retriable: false,
   },
   BACKUP_STALE: {
     exit: 6,
-    cause: 'The newest backup, or the newest verification of a backup, is older than allowed.',
+    cause: 'The newest backup, or the newest verification of a backup, is older than the allowed maximum age.',
     remedy: (say) => `Check ${say.command('status')}, and start \`etcd-ops snapshot\` if it is not running.`,
     retriable: false,
   },
@@ -85,7 +85,8 @@ export const ERROR_CODES = {
     exit: 7,
     cause:
       'The restorer service refuses to write to the target directory, because it is outside the allowed directories (restore roots).',
-    remedy: 'Choose a directory inside a configured restore root.',
+    remedy:
+      'Choose a directory inside one of the directories in which the restorer service may write (its restore roots).',
     retriable: false,
   },
   MIRROR_RANGE_OCCUPIED: {
@@ -93,7 +94,7 @@ export const ERROR_CODES = {
     cause:
       'The key range that this mirror would write in the target cluster contains other data, or belongs to another mirror.',
     remedy:
-      'Mirror to a separate prefix with --to-prefix, or use --replace to make the key range equal to the source cluster. --replace deletes the keys that the source cluster does not have.',
+      'Mirror to a separate prefix with --to-prefix, or use --replace to make this key range an exact copy of the source. --replace deletes the keys that the source cluster does not have.',
     retriable: false,
   },
   MIRROR_ONTO_SOURCE: {
@@ -108,7 +109,7 @@ export const ERROR_CODES = {
     cause:
       'Another client wrote to the mirrored key range. The mirror stopped, to avoid overwriting the data of that client.',
     remedy:
-      'Stop that client, then run the mirror with --replace to make the key range equal to the source cluster again. With --foreign-writes overwrite, the mirror automatically overwrites whatever other clients write.',
+      'Stop the client that writes to the mirrored keys. Then run the mirror with --replace, which makes those keys an exact copy of the source again. With --foreign-writes overwrite, the mirror automatically overwrites whatever other clients write.',
     retriable: false,
   },
   MIRROR_PROMOTED: {
@@ -122,13 +123,13 @@ export const ERROR_CODES = {
   MEMBER_ALONE: {
     exit: 7,
     cause:
-      'Restoring only one member would give it different data from the other members. It would miss entries that they have committed, or start from a different state.',
+      'Restoring only one member would give it different data from the other members. The restored member would miss entries that the others have committed, or start from a different state.',
     remedy: 'Replace the member in the running cluster, or restore all members to the same revision.',
     retriable: false,
   },
   DATA_DIR_FOREIGN: {
     exit: 7,
-    cause: 'The directory does not contain the data of this cluster.',
+    cause: 'The data directory does not contain the data of the cluster that the backups belong to.',
     remedy: 'Check --data-dir, --bucket and --cluster-name; nothing was changed.',
     retriable: false,
   },
@@ -155,7 +156,8 @@ export const ERROR_CODES = {
   },
   PLANS_BUSY: {
     exit: 9,
-    cause: 'The service has a memory limit for planning undeletes, and other requests are using all of that memory.',
+    cause:
+      'There is not enough memory to plan this undelete, because other requests are using all the memory that the service allows for planning.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },
@@ -163,7 +165,7 @@ export const ERROR_CODES = {
   CRITICAL_PROBLEM: {
     exit: 8,
     cause: 'The cluster is not serving requests, data has been lost, or new changes are not being backed up.',
-    remedy: 'Follow the advice for the first problem that `check` has printed.',
+    remedy: 'Follow the advice for the first problem that `etcd-ops check` has printed.',
     retriable: false,
   },
   DELETION_ALARM: {
@@ -171,7 +173,7 @@ export const ERROR_CODES = {
     cause:
       'A deletion of keys raised an alarm that is not acknowledged yet. The state before the deletion is still pinned (protected from automatic cleanup).',
     remedy:
-      'If the deletion was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
+      'If the deletion was an accident, undo it with `etcd-ops undelete --deletion`; then run `etcd-ops unpin`, so that the earlier state is no longer protected from cleanup.',
     retriable: false,
   },
   NOTIFICATION_REFUSED: {
@@ -182,7 +184,8 @@ export const ERROR_CODES = {
   },
   KEYS_LOST: {
     exit: 8,
-    cause: 'Most keys disappeared at once, or the endpoints now belong to another cluster.',
+    cause:
+      'Most keys of the cluster disappeared at once, or the configured etcd endpoints now belong to another cluster.',
     remedy:
       'If this change was not intended, restore the earlier state. The earlier state is pinned, which protects it from deletion. If the change was intended, release the pin with `etcd-ops unpin`.',
     retriable: false,
@@ -207,20 +210,21 @@ export const ERROR_CODES = {
     cause:
       'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back first: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back before you start over: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 
   CLUSTER_SPEC_CHANGED: {
     exit: 10,
-    cause: 'The configuration of the cluster was changed by another user or process after it was read.',
+    cause: 'The configuration of the cluster was changed by another user or process after this command had read it.',
     remedy: 'Review the configuration with `etcd-ops cluster show`, and edit it again.',
     retriable: false,
   },
   REQUEST_EXPIRED: {
     exit: 10,
     cause: 'No service started the request before its deadline.',
-    remedy: 'Start a restorer service for the requested pool (ETCD_OPS_RESTORE_POOL), then repeat the request.',
+    remedy:
+      'Start a restorer service whose ETCD_OPS_RESTORE_POOL is the pool that the request names, then repeat the request.',
     retriable: false,
   },
   BUS_UNREACHABLE: {
@@ -246,7 +250,7 @@ export const ERROR_CODES = {
     exit: 10,
     cause: 'A newer version of etcd-ops wrote this message or record in NATS.',
     remedy:
-      'Upgrade this service or command too. Until you upgrade, it skips the messages and records that it cannot read, and processes the rest.',
+      'Upgrade this service or command to the newer version. Until you upgrade, it skips the messages and records that it cannot read, and processes the rest.',
     // A retry may succeed, because a service of a newer version may process the message by then.
     retriable: true,
   },
@@ -272,7 +276,7 @@ export const ERROR_CODES = {
 
   IDENTITY_MISSING: {
     exit: 13,
-    cause: 'A backup is encrypted, and none of the available identities can decrypt it.',
+    cause: 'A backup is encrypted, and none of the available private keys (identities) can decrypt it.',
     remedy: (say) =>
       `Specify a private key (identity) for this backup. It must match one of the public keys that were used to encrypt the backup. Use ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
@@ -281,7 +285,7 @@ export const ERROR_CODES = {
     exit: 13,
     cause: 'The program of --identity-command failed, so the key for encrypted backups is not available.',
     remedy:
-      'Run that program by hand as the user that runs etcd-ops. Check that it is logged in, may read the key, and can reach the network.',
+      'Run the --identity-command program by hand, as the user that runs etcd-ops. Check that the program is logged in to its key service, may read the key, and can reach the network.',
     retriable: true,
   },
 
@@ -294,13 +298,13 @@ export const ERROR_CODES = {
   HOST_UNREACHABLE: {
     exit: 8,
     cause: 'A host did not respond to ssh, or the connection was lost.',
-    remedy: 'Check that you can log in to that host with `ssh`, and run the same command again.',
+    remedy: 'Check that you can log in to the host that the message names with `ssh`, and run the same command again.',
     retriable: false,
   },
   HOST_FAILED: {
     exit: 12,
     cause: 'A prerequisite is missing on a host, or a step failed there.',
-    remedy: 'Fix the problem on that host, and run the same command again.',
+    remedy: 'Fix the problem on the host that the message names, and run the same command again.',
     retriable: false,
   },
   HOST_UNSUPPORTED: {
@@ -313,7 +317,7 @@ export const ERROR_CODES = {
     exit: 7,
     cause: 'Another recovery of these hosts has not finished.',
     remedy:
-      'Wait for that recovery to finish. If that recovery was interrupted, its lock on the hosts expires within two minutes.',
+      'Wait for the other recovery to finish. If the other recovery was interrupted, its lock on the hosts expires within two minutes.',
     retriable: false,
   },
   SECRET_UNREADABLE: {
@@ -326,7 +330,7 @@ export const ERROR_CODES = {
     exit: 12,
     cause: 'Another daemon uses this state directory.',
     remedy:
-      'If the two daemons back up different clusters, give this one its own --cluster-name. Changing only --state-dir would leave both clusters in one repository. If they back up the same cluster, one daemon is enough.',
+      'If the two daemons back up different clusters, give this daemon its own --cluster-name. If you changed only --state-dir, the backups of both clusters would still go to one repository. If both daemons back up the same cluster, one daemon is enough.',
     retriable: false,
   },
   BACKUP_RUNNING: {
@@ -349,9 +353,10 @@ export const ERROR_CODES = {
   },
   SPOOL_FULL: {
     exit: 12,
-    cause: 'The spool directory has no space for a snapshot that is waiting to be uploaded.',
+    cause:
+      'The temporary directory for uploads (the spool) has no space for a snapshot that is waiting to be uploaded.',
     remedy:
-      'Free up space on that disk, or set ETCD_OPS_SPOOL_DIR to a directory on a larger disk. The daemon retries automatically.',
+      'Free up space on the disk of the spool directory, or set ETCD_OPS_SPOOL_DIR to a directory on a larger disk. The daemon retries automatically.',
     retriable: true,
   },
   MEMORY_FULL: {
@@ -370,7 +375,7 @@ export const ERROR_CODES = {
     exit: 1,
     cause: 'The shutdown timed out while a service was still waiting, most likely for the store, NATS or etcd.',
     remedy: (say) =>
-      `Start the process again; it resumes from the stored backups. ${say.command('check')} tests etcd and the store.`,
+      `Start the process again; it resumes from the stored backups. ${say.command('check')} tests whether etcd and the backup store can be reached.`,
     retriable: false,
   },
   CANCELLED: {

@@ -23,20 +23,20 @@ export const ETCD_ERROR_CODES = {
   ETCD_COMPACTED: {
     exit: 8,
     cause: 'etcd has compacted the requested revision.',
-    remedy: 'No action is needed. A new full snapshot begins a new backup chain.',
+    remedy: 'No action is needed. The backups continue from a new full snapshot.',
     retriable: false,
   },
   ETCD_NO_LEADER: {
     exit: 8,
     cause: 'The cluster has no leader.',
-    remedy: 'Restore the quorum; capture then resumes automatically.',
+    remedy: 'Restore the quorum; etcd-ops then resumes capturing changes automatically.',
     retriable: true,
   },
   ETCD_NO_LOGIN: {
     exit: 8,
     cause: 'etcd cannot check passwords while the cluster has no quorum.',
     remedy: (say) =>
-      `Restore the quorum. To take a last backup while there is no quorum, use a client certificate whose CN is root (${say.option('cert')} and ${say.option('key')}, without a user; etcd must run with --client-cert-auth). Alternatively, stop this member and copy its whole member/ directory, and its WAL directory if that is separate.`,
+      `Restore the quorum. To take a last backup while there is no quorum, use a client certificate whose CN is root (${say.option('cert')} and ${say.option('key')}, without a user; etcd must run with --client-cert-auth). Alternatively, stop an etcd member and copy its whole member/ directory. If the member has a separate WAL directory, copy that too.`,
     retriable: true,
   },
   ETCD_LEARNER: {
@@ -86,8 +86,8 @@ export const ETCD_ERROR_CODES = {
   },
   UNDELETE_INCOMPLETE: {
     exit: 8,
-    cause: 'Not everything could be undeleted in the live cluster.',
-    remedy: 'Run the same command again to see which differences remain.',
+    cause: 'Some of the selected keys or objects could not be undeleted in the live cluster.',
+    remedy: 'Run the same command again to see what still differs from the backup.',
     retriable: false,
   },
   KUBERNETES_FAILED: {
@@ -98,8 +98,8 @@ export const ETCD_ERROR_CODES = {
   },
   ROLLBACK_INCOMPLETE: {
     exit: 8,
-    cause: 'Not everything could be rolled back in the live cluster.',
-    remedy: 'Run the same command again to see which differences remain.',
+    cause: 'Some of the selected keys or objects could not be rolled back in the live cluster.',
+    remedy: 'Run the same command again to see what still differs from the backup.',
     retriable: false,
   },
   MEMBER_CHANGE_REFUSED: {
@@ -111,7 +111,7 @@ export const ETCD_ERROR_CODES = {
   DEFRAG_REFUSED: {
     exit: 8,
     cause:
-      'A defragmentation pauses a member, so it needs a healthy cluster, free disk space, and no running snapshot.',
+      'The defragmentation was refused. It pauses a member, so it needs a healthy cluster, free disk space, and no running snapshot.',
     remedy: 'Fix the problem that the message names, and try again.',
     retriable: true,
   },

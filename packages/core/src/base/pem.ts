@@ -82,7 +82,10 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
       use === 'key'
         ? { en: 'it contains a certificate, but no private key', zh: '其中是证书，没有私钥' }
         : { en: 'it contains a private key, but no certificate', zh: '其中是私钥，没有证书' },
-      { en: 'The certificate and the key are swapped: exchange the two paths.', zh: '证书与私钥写反了：请对调。' },
+      {
+        en: 'The paths of the certificate and the private key are swapped: exchange the two paths.',
+        zh: '证书与私钥写反了：请对调。',
+      },
     );
   }
   if (labels.includes('OPENSSH PRIVATE KEY')) {

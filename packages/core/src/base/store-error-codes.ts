@@ -4,13 +4,13 @@ import type { ErrorCodeFacts } from './error-code-facts.ts';
 export const STORE_ERROR_CODES = {
   STORE_NOT_FOUND: {
     exit: 9,
-    cause: 'The object does not exist.',
+    cause: 'The requested object does not exist in the backup store.',
     remedy: 'Check the bucket and the cluster name.',
     retriable: false,
   },
   STORE_EXISTS: {
     exit: 9,
-    cause: 'An object with that name but different content already exists.',
+    cause: 'The backup store already has an object with the same name but different content.',
     remedy: 'Another daemon writes to this repository; give each cluster its own name.',
     retriable: false,
   },
@@ -42,9 +42,9 @@ export const STORE_ERROR_CODES = {
   },
   STORE_DENIED: {
     exit: 9,
-    cause: 'The credentials are valid, but have no permission for this request.',
+    cause: 'The credentials for the store are valid, but have no permission for this request.',
     remedy:
-      'Grant the permissions that docs/operations/storage.md lists; an object lock blocks deletions for every user.',
+      'Grant the permissions that docs/operations/storage.md lists. If a deletion was denied, the cause may instead be an object lock, which blocks deletions for every user.',
     retriable: false,
   },
   STORE_CREDENTIALS: {
@@ -81,13 +81,13 @@ export const STORE_ERROR_CODES = {
   },
   STORE_UNSAFE: {
     exit: 9,
-    cause: 'The store, or one of its settings, may lose or change backups.',
+    cause: 'Backups may be lost or changed in this store, because of how the store behaves or how it is configured.',
     remedy: 'Change the setting that the message names, or use another store.',
     retriable: false,
   },
   STORE_KEY_INVALID: {
     exit: 9,
-    cause: 'The object key is not allowed.',
+    cause: 'The name (key) of an object in the store is not allowed.',
     remedy: 'Use names that contain only letters, digits, dots, dashes, underscores and =.',
     retriable: false,
   },

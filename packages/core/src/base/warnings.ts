@@ -77,15 +77,15 @@ const storedConfiguration = ({ unpack }: KeyFacts, say: Surface): string =>
     : `${say.command('restore', '--files-to', 'files', ...unpack)} unpacks the configuration from that time, if you have the key that decrypts the host files.`;
 
 const backupsEnd = ({ revision, endAt }: EndFacts): string =>
-  `the backups end at revision ${revision}${endAt === undefined ? '' : `, from ${endAt}`}`;
+  `the backups end at revision ${revision}${endAt === undefined ? '' : `, captured at ${endAt}`}`;
 
 const howToStore = ({ hosts = [] }: EndFacts): string =>
   hosts.length === 0
-    ? 'keep the data of NATS, start the etcd-ops services'
-    : `keep the state directory on ${hosts.join(' and ')}, start ${hosts.length === 1 ? 'that host' : 'those hosts'} and the etcd-ops service there before a restored etcd accepts writes (the service does not need etcd)`;
+    ? 'keep the data of NATS, and start the etcd-ops services'
+    : `keep the state directory on ${hosts.join(' and ')}, and start ${hosts.length === 1 ? 'that host' : 'those hosts'} and the etcd-ops service there before a restored etcd accepts writes (the service does not need etcd)`;
 
 const WITHOUT_LOG =
-  'if this etcd was killed, its last writes are only in its write-ahead log, and are missing here. To include them, copy the whole `member` directory, and restore from `member/snap/db` in that copy. If etcd used a separate --wal-dir, copy that directory to `member/wal`.';
+  'If this etcd was killed, its last writes are only in its write-ahead log, and are missing here. To include them, copy the whole `member` directory, and restore from `member/snap/db` in that copy. If etcd used a separate --wal-dir, copy that directory to `member/wal`.';
 
 /**
  * The English text of each warning. The Chinese texts are in `@etcd-ops/texts`. The ids of warnings and the names of their parameters
@@ -93,18 +93,18 @@ const WITHOUT_LOG =
  */
 const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
-    `${count} of the backup files that this revision needs are marked for removal, including ${key}. Pin the revision if you want to keep it.`,
+    `${count} of the backup files that this revision needs are marked for removal, including ${key}. To protect the revision from garbage collection, pin it with \`etcd-ops pin\`.`,
   onlyPrefixes: ({ prefixes, count }: { prefixes: string[]; count: number }) =>
-    `The database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. All etcd users and roles of the cluster are included.`,
+    `The restored database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. All etcd users and roles of the cluster are included.`,
   pinnedWhileMarked: ({ count }: { count: number }) =>
     `${count} of the backup files that this revision needs had been marked for removal, so a garbage collection that is running now may still delete them. Run \`list\` in a minute to check that the revision is still restorable.`,
   recordNotRenewed: ({ problem }: { problem: string }) =>
-    `The target keeps its earlier cluster.json, which may list encryption keys that are no longer in use: ${problem}`,
+    `The file cluster.json in the target store could not be updated, so it may list encryption keys that are no longer in use: ${problem}`,
   damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} is damaged and was not used: ${problem}`,
   doubtedNotUsed: (facts: DoubtFacts) => `${andMore(facts)} was not used: ${facts.reason}.`,
   doubtedNeeded: (facts: DoubtFacts) =>
-    `FAILED VERIFICATION: this plan needs ${andMore(facts)}, but ${facts.reason}. Run \`verify --prove\` for details.`,
+    `FAILED VERIFICATION: this restore needs ${andMore(facts)}, but ${facts.reason}. Run \`verify --prove\` for details.`,
   moreCaptured: ({
     description,
   }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
@@ -114,11 +114,11 @@ const TEXTS = {
   clusterStateUnknown: ({ cluster, revision }: { cluster: string; revision: number }) =>
     `It is unknown whether the cluster ${cluster} still accepts writes. Replacing its data with this restore discards any writes after revision ${revision}.`,
   newerHidden: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
-    `There are backups newer than this state: the bucket's object versions contain deleted backups up to revision ${revision} of timeline ${timeline}. ${say.command('check')} shows how to read them.`,
+    `There are backups newer than this state: the bucket's object versions contain deleted backups up to revision ${revision} of timeline ${timeline}. ${say.command('check')} shows how to read the deleted backups.`,
   changesNotStored: (facts: UnstoredChanges & EndFacts, say: Surface) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
     const place = hosts.length === 0 ? 'in NATS' : `on ${hosts.join(' or ')}`;
-    const remedy = `The changes may still be waiting for upload ${place}, or exist only in etcd's own data. To get them, ${howToStore(facts)}, fix what ${say.command('status')} reports, and repeat this command.`;
+    const remedy = `The changes may still be waiting for upload ${place}, or exist only in etcd's own data. To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`;
     if (reached !== undefined) {
       return `THE NEWEST CHANGES ARE MISSING: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}. ${remedy}`;
     }
@@ -127,33 +127,33 @@ const TEXTS = {
     }
     const missing =
       captured === undefined
-        ? `MAY BE MISSING: what was captured after revision ${revision} is`
+        ? `THE NEWEST CHANGES MAY BE MISSING: changes that were captured after revision ${revision} are not in the store`
         : captured.timeline === timeline
-          ? `ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are`
-          : `ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is`;
-    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, ${howToStore(facts)}, fix what ${say.command('status')} reports about the uploader or the store, and repeat this command.`;
+          ? `THE NEWEST CHANGES ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are not in the store`
+          : `THE NEWEST CHANGES ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is not in the store`;
+    return `${missing} (${reason}). To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports about the uploader or the store, and repeat this command.`;
   },
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
-    `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads those changes once it runs again, so start it before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
+    `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads those changes once it runs again, so start the daemon or fleet before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
-    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}, and repeat this command. If changes are still missing then, they exist only in etcd's own data.`,
+    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}. Then repeat this command. If changes are still missing after that, they exist only in etcd's own data.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
   timeInFuture: ({ time }: { time: string }) =>
-    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so the newest state was selected. It includes any changes that you wanted to undo. Check the date and the time zone.`,
+    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so the newest state was selected. That state still includes any changes that you wanted to undo. Check the date and the time zone.`,
   clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>
     `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${grouped(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is the same number of seconds ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
   afterDeletion: ({ time, timeline, revision }: { time: string; timeline: number; revision: number }, say: Surface) =>
-    `THIS STATE IS AFTER A DELETION that raised an alarm at ${time}. The state before it is revision ${revision} of timeline ${timeline}, and ${say.command('deleted')} shows what was deleted.`,
+    `THIS STATE IS AFTER A DELETION that raised an alarm at ${time}. The state before the deletion is revision ${revision} of timeline ${timeline}, and ${say.command('deleted')} shows what was deleted.`,
   versionsNotSeen: ({ code }: { code: string }) =>
     `It is unknown whether newer backups were deleted, because the bucket's object versions could not be listed (${code}).`,
   revisionInOtherTimelines: (
     { others, revision, timeline }: { others: string; revision: number; timeline: number },
     say: Surface,
   ) =>
-    `Timeline ${others} also has a revision ${revision}. This state is from timeline ${timeline}, the newest. Use ${say.option('timeline')} to select another timeline.`,
+    `Timeline ${others} also has a revision ${revision}. This state is from timeline ${timeline}, the newest backup history that has this revision. Use ${say.option('timeline')} to select another timeline.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
-    `The full snapshot of revision ${full} is cut back to revision ${revision}, by removing its later changes. Leases that ended between these two revisions are unknown. Users and roles are restored as they were at revision ${full}.`,
+    `The full snapshot of revision ${full} is cut back to revision ${revision}, by removing its later changes. Leases that ended between these two revisions are unknown, because the snapshot no longer contains them. Users and roles are restored as they were at revision ${full}.`,
   usersChangedLater: ({ time }: { time: string }) =>
     `Users, roles or passwords had changed by ${time}, but this state has the earlier users, roles and passwords. Repeat those changes after you start etcd.`,
   passwordsKept: ({ users }: { users: string[] }) =>
@@ -161,46 +161,46 @@ const TEXTS = {
   authEnabledLater: ({ time }: { time: string }) =>
     `This state can be accessed WITHOUT A PASSWORD, but the cluster had authentication enabled by ${time}. After you start etcd, check its users and run \`etcdctl auth enable\`.`,
   newerTimelineEmpty: ({ newer, timeline }: { newer: number; timeline: number }) =>
-    `Timeline ${newer} has begun, but has no backups yet, so this state is the end of timeline ${timeline}.`,
+    `Timeline ${newer} has begun as a new backup history, but has no backups yet, so this state is the end of timeline ${timeline}.`,
   otherMembers: ({ restored, recorded, flags }: { restored: string; recorded: string; flags: string }) =>
     `This restore has different members (${restored}) than the cluster had (${recorded}). To restore the original members, give: ${flags}`,
   wouldBeRefused: ({ problem }: { problem: string; problemZh: string }) => `This restore would be refused: ${problem}`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
-    `Timeline ${newer} had begun by the requested time, but has no backup that is known to be from that time or earlier. This state is therefore from the earlier timeline ${timeline}.`,
+    `Timeline ${newer} had begun by the requested time as a new backup history, but has no backup that is known to be from that time or earlier. This state is therefore from the earlier timeline ${timeline}.`,
   timesEncrypted: ({ key }: { key: string }, say: Surface) =>
-    `The timestamps in ${key} are encrypted. With ${say.option('identity-file')}, this time can be looked up more precisely, so a later revision may be selected.`,
+    `The timestamps in ${key} are encrypted. With ${say.option('identity-file')}, the requested time can be looked up more precisely, so a later revision may be selected.`,
   timeUncertain: ({ first, last, from, to }: { first: number; last: number; from: string; to: string }) =>
-    `The exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}. This is the state before all of those revisions.`,
+    `The exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}. The state before all of those revisions was selected.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
-    `${time} is later than the last capture, at ${last}. This is the state at that capture; later changes are not in the backups.`,
+    `${time} is later than the last capture, at ${last}. The state at that capture was selected; later changes are not in the backups.`,
   namespacesTerminating: ({ names }: { names: readonly string[] }, say: Surface) =>
-    `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. ${say.option('before-delete-namespace', names[0])} restores the state before its deletion.`,
+    `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. ${say.option('before-delete-namespace', names[0])} restores the state before the namespace was deleted.`,
   encryptionKeysMissing: (facts: KeyFacts & { isCertain: boolean }, say: Surface) =>
     `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server does not have' : 'the cluster no longer uses'}. Kubernetes cannot read those objects until that key is in the EncryptionConfiguration of every API server. ${storedConfiguration(facts, say)}`,
   encryptionKeysUnchecked: (facts: KeyFacts, say: Surface) =>
     `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have that key. ${storedConfiguration(facts, say)}`,
   encryptionKeysUnread: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
-    `This state is too large for this command to check whether it needs retired Kubernetes encryption keys. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} lists those keys.`,
+    `This state is too large for this command to check whether it needs retired Kubernetes encryption keys (keys that the cluster no longer uses). ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} lists those keys.`,
   kubernetesSearchFailed: (_facts: Record<string, never>) =>
-    'This state could not be inspected. If it belongs to a Kubernetes cluster, it may need retired encryption keys, or contain terminating namespaces.',
+    'This state could not be inspected. If it belongs to a Kubernetes cluster, it may need encryption keys that the cluster no longer uses, or contain terminating namespaces.',
   raftTermFalls: (_facts: Record<string, never>) =>
-    'The restore resets the raft term. Some clients, such as Patroni, reject a lower term from the same cluster ID. If the cluster keeps its ID, restart the clients of that kind.',
+    'The restore resets the raft term. Some clients, such as Patroni, reject a lower term from the same cluster ID. If the restored cluster keeps its ID, restart those clients.',
   v2KeysLost: ({ names, host, save }: { names: string[]; host?: string | undefined; save: string }) =>
     `${names.length === 0 ? 'Keys of the v2 API, if there are any,' : `The keys of the v2 API (${names.join(', ')})`} are not in any backup, so a recovered cluster will not have them. Save them${host === undefined ? '' : ` on ${host}`} with \`${save}\`.`,
   certificatesExpired: ({ host, paths }: { host: string; paths: string[] }) =>
     `The certificate in ${paths.join(' and ')} of ${host} has expired. After the recovery, run \`sudo kubeadm certs renew all\` there.`,
   leasesDropped: ({ count }: { count: number }) =>
-    `${count} leases were dropped, so the keys that were attached to them will not expire.`,
+    `${count} leases were dropped from the restored database, so the keys that were attached to them will not expire.`,
   leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }, say: Surface) =>
-    `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} not in any backup, so ${seconds} s were assumed. The attached keys expire after that time unless a client keeps the lease alive. ${say.option('lease-unknown-ttl')} sets a different TTL.`,
+    `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} not in any backup, so a TTL of ${seconds} s was assumed. The attached keys expire after that time unless a client keeps the lease alive. ${say.option('lease-unknown-ttl')} sets a different TTL.`,
   leaseSearchFailed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} could not be searched for lease TTLs: ${problem}`,
   alarmsRestored: ({ alarms }: { alarms: readonly string[] }, say: Surface) =>
     `The backup contains the alarm ${alarms.join(' and ')}, so the new cluster refuses writes, and /health fails, until you run \`etcdctl alarm disarm\`. ${say.option('clear-alarms')} removes the alarms.`,
   historyCutToSize: (facts: DroppedFacts, say: Surface) =>
-    `${droppedHistory(facts)}, so that the restored database is about as large as the original was, according to the backups. The backups do not record how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
+    `${droppedHistory(facts)}, so that the restored database is about as large as the original was. The backups record that size, but not how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
   historyCutToQuota: (facts: DroppedFacts, say: Surface) =>
-    `${droppedHistory(facts)}, because it would leave no space for new writes within the quota. ${stillInBackups(say)}`,
+    `${droppedHistory(facts)}, because with that history the database would leave no space for new writes within the quota. ${stillInBackups(say)}`,
   historyOverQuota: (facts: QuotaFacts, say: Surface) =>
     `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (${say.option('keep-history')}), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
   liveKeysOverQuota: (facts: QuotaFacts) =>
@@ -210,11 +210,11 @@ const TEXTS = {
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
     `Temporary files beside ${path} could not be removed: ${problem}`,
   sameRevisionForOthers: ({ ask }: { ask: string }) =>
-    `Every other member must get the same revision: ${ask}, even if there are newer backups when you restore those members.`,
+    `Every other member must get the same revision: ${ask}. Use that revision even if there are newer backups when you restore those members.`,
   formerName: ({ former, cluster }: { former: string; cluster: string }) =>
     `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
   plannedByNames: (_facts: Record<string, never>) =>
-    'Based on object names only: the contents of the backup files have not been read yet.',
+    'This result is based on object names only: the contents of the backup files have not been read yet.',
   logEndTorn: ({ path, rule }: { path: string; rule: string }) =>
     `${path}: the last record was only partly written (${rule}); etcd discards it`,
   raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
@@ -225,39 +225,40 @@ const TEXTS = {
   nothingReplaced: ({ path }: { path: string }) =>
     `${path} contained no data. Check that it is the data directory of your etcd.`,
   replacesOtherCluster: ({ own, backedUp }: { own: string; backedUp: string }) =>
-    `The old data belongs to cluster ${own}, but the backups belong to cluster ${backedUp}. Check --cluster-name before you start etcd.`,
+    `The old data directory belongs to cluster ${own}, but the backups belong to cluster ${backedUp}. Check --cluster-name before you start etcd.`,
   replacesNewerData: ({ revision }: { revision: number }) =>
-    `The old data reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
+    `The old data directory reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
     `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
-  logMissing: (_facts: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,
-  logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log: ${WITHOUT_LOG}`,
+  logMissing: (_facts: Record<string, never>) =>
+    `No write-ahead log was found beside the database file. ${WITHOUT_LOG}`,
+  logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log. ${WITHOUT_LOG}`,
   logUnusable: ({ problem }: { problem: string }) =>
-    `The log beside the file could not be used (${problem}): ${WITHOUT_LOG}`,
+    `The write-ahead log beside the database file could not be used (${problem}). ${WITHOUT_LOG}`,
   logApplied: ({ requests, revision }: { requests: number; revision: number }) =>
-    `The log beside the file contained ${counted(requests, 'request')} that the database did not have. The log was applied up to revision ${revision.toLocaleString('en-US')}.`,
+    `The write-ahead log beside the database file contained ${counted(requests, 'request')} that the database did not have. The log was applied up to revision ${revision.toLocaleString('en-US')}.`,
   logTxnsInDoubt: ({ count }: { count: number }) =>
-    `The log contains ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones reject. The files do not record which patch release wrote them, so the restore applied every write that etcd may have acknowledged. Use \`restore --from-version\` to specify the release.`,
+    `The write-ahead log contains ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones reject. The data directory does not record which patch release wrote the log, so the restore applied every write that etcd may have acknowledged. Use \`restore --from-version\` to specify the release.`,
   logOutcomesUnknown: ({ count }: { count: number }) =>
-    `The log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd handled them differently from this restore, later revisions and conditional writes differ from those in the original cluster. Check the newest keys.`,
+    `The write-ahead log does not show how etcd handled ${counted(count, 'request')}, such as a transaction whose read fails. If etcd handled such a request differently from this restore, later revisions and conditional writes differ from those in the original cluster. Check the newest keys.`,
   logAuthChangesLost: ({ count }: { count: number }) =>
-    `${counted(count, 'change')} of users or roles in the log could not be applied. Check the users and roles.`,
+    `${counted(count, 'change')} of users or roles in the write-ahead log could not be applied. Check the users and roles.`,
   sizeUncertain: ({ problem }: { problem: string }) =>
     `The size of the database is only an estimate, because the backups could not be read: ${problem}`,
   metaPageInvalid: (_facts: Record<string, never>) =>
-    'One of the two meta pages is not valid: a commit was interrupted. etcd can open the file.',
+    'One of the two meta pages is not valid, because a commit to the database was interrupted. etcd can still open the file.',
   alarmHeld: ({ alarm, member }: { alarm: string; member: string }) =>
     `The file contains the alarm ${alarm} of member ${member}; \`restore --clear-alarms\` removes the alarms.`,
   logRecordTorn: ({ path, offset, rule }: { path: string; offset: number; rule: string }) =>
     `${path}: the last record, at byte ${offset}, was only partly written (${rule}); etcd discards it.`,
   v2WritesInLog: ({ count }: { count: number }) =>
-    `The log contains ${counted(count, 'write')} of the v2 API. v3 backups do not include that data, but etcd-ops v2 export can read it.`,
+    `The write-ahead log contains ${counted(count, 'write')} of the v2 API. v3 backups do not include that data, but etcd-ops v2 export can read it.`,
   v2KeysStored: ({ count, examples }: { count: number; examples: string }) =>
     `The v2 store contains ${counted(count, 'key')} that clients wrote (${examples}). v3 backups do not include that data, but etcd-ops v2 export can read it.`,
   noTrailingHash: (_facts: Record<string, never>) =>
     'The file does not end with the SHA-256 that `snapshot save` appends, so it is probably a copied db file. Only its structure can be checked.',
   fullOfManifestUnusable: ({ full, state, bytes }: { full: string; state: string; bytes: number | undefined }) =>
-    `Its full snapshot ${full} is ${state}${bytes === undefined ? '' : `: ${bytes} bytes`}.`,
+    `The manifest's full snapshot ${full} is ${state}${bytes === undefined ? '' : `: ${bytes} bytes`}.`,
 };
 
 export type WarningId = keyof typeof TEXTS;

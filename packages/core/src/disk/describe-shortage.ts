@@ -10,7 +10,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
   const facts = { path, neededBytes, reserveBytes, purpose, ...(crowdedBy !== undefined && { crowdedBy }) };
   const because = (why: LocalizedText): LocalizedText => ({
-    en: `There is not enough space in ${path}: the work needs at least ${needed} but may use only ${usable}, ${why.en}`,
+    en: `There is not enough space in ${path}: this operation needs at least ${needed} but may use only ${usable}, ${why.en}`,
     zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
   });
   if (limit !== undefined) {

@@ -50,7 +50,7 @@ export class SnapshotHasher {
     }
     this.#bytes += chunk.length;
     if (this.#trailer.length > 2 * TRAILER_BYTES) {
-      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'more bytes than its manifest records' });
+      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'it has more bytes than its manifest records' });
     }
   }
 

@@ -76,7 +76,7 @@ function notNoted(cause: EtcdOpsError, id: string, destination: string): EtcdOps
       zh: `固定点 ${id} 已在本存储中解除，但仍保留在 ${destination} 中：${describeError(cause)}`,
     },
     remedy: (say) => ({
-      en: `Remove it there with ${say.command('unpin', id, '--destination', destination)}.`,
+      en: `Remove the pin from that copy destination with ${say.command('unpin', id, '--destination', destination)}.`,
       zh: `请用 ${say.command('unpin', id, '--destination', destination)} 在那里解除。`,
     }),
     cause,

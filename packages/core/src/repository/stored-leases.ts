@@ -71,7 +71,7 @@ export async function readStoredLeases(
     const object = decodeLeaseObject(plain);
     const { timeline, revision, observedMs } = object;
     if (timeline !== entry.timeline || revision !== entry.revision || observedMs !== entry.observedMs) {
-      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'Its content does not match its name' });
+      throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'its content does not match its name' });
     }
     return object;
   });

@@ -149,7 +149,7 @@ class Check {
 
   #see(id: number): void {
     if (!this.#seen.add(id)) throw this.#damaged(id, 'it is referenced more than once');
-    if (this.#free.has(id)) throw this.#damaged(id, 'it is referenced and in the free list');
+    if (this.#free.has(id)) throw this.#damaged(id, 'it is referenced, but is also in the free list');
     if (id >= 2) this.#report.reachablePages++;
   }
 
@@ -168,10 +168,10 @@ class Check {
     }
     if (count === 0) return;
     if (visit.from !== undefined && page.compareKey(0, visit.from) < 0) {
-      throw this.#damaged(page.id, 'its first key is below the key that its branch has for it');
+      throw this.#damaged(page.id, 'its first key is below the key that its parent page records for it');
     }
     if (visit.below !== undefined && page.compareKey(count - 1, visit.below) >= 0) {
-      throw this.#damaged(page.id, 'its last key is not below the next key of its branch');
+      throw this.#damaged(page.id, 'its last key is not below the next key in its parent page');
     }
   }
 

@@ -100,7 +100,7 @@ export class RightEdge {
     if (compareBytes(last, 0, last.length, bytes, start, end) < 0) return;
     const key = Buffer.from(bytes.subarray(start, Math.min(end, start + 64)));
     const keys = `${key.toString('hex')} does not come after ${last.subarray(0, 64).toString('hex')}`;
-    throw boltDamaged(this.#path, undefined, `the key to append, ${keys}`);
+    throw boltDamaged(this.#path, undefined, `the key to append is out of order: ${keys}`);
   }
 }
 

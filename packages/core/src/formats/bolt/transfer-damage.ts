@@ -30,16 +30,16 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
     const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
     const read = head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
     if (isUtf16Encoded(read)) {
-      return damaged("was written as text, as PowerShell's `>` does", {
+      return damaged("was written as text, which happens when output is redirected with PowerShell's `>`", {
         en: 'Save the snapshot again, and pass the file name as an argument instead of redirecting the output.',
         zh: '请重新保存快照，并把文件名作为参数传入，不要重定向输出。',
       });
     }
     if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(read)) {
       return damaged(
-        'was copied as text: each byte 0A in it became 0D 0A, as FTP in text mode and `autocrlf` of git do',
+        'was copied as text: each byte 0A in it became 0D 0A. FTP in text mode and `autocrlf` of git cause this damage',
         {
-          en: "Copy it again in binary mode. If the original is lost, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` reverses the conversion. The checksum at the end of the file then shows whether the repair worked.",
+          en: "Copy the snapshot again in binary mode. If the original is lost, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` reverses the conversion. The checksum at the end of the file then shows whether the repair worked.",
           zh: "请以二进制模式重新复制。若原文件已不存在，可用 `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` 还原；文件末尾的哈希可以验证结果。",
         },
       );

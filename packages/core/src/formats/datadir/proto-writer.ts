@@ -31,7 +31,7 @@ export class ProtoWriter {
   #push(part: Uint8Array): void {
     this.#bytes += part.length;
     if (this.#bytes > PROTO_MESSAGE_BYTES_MAX) {
-      throw new RangeError(`A protobuf message larger than ${PROTO_MESSAGE_BYTES_MAX} bytes`);
+      throw new RangeError(`A protobuf message must not be larger than ${PROTO_MESSAGE_BYTES_MAX} bytes`);
     }
     this.#parts.push(Buffer.from(part.buffer, part.byteOffset, part.length));
   }

@@ -62,7 +62,7 @@ export function replacePasswords(
         zh: `要恢复的状态中没有使用密码的用户 ${missing}`,
       },
       remedy: {
-        en: 'Restore without that password, and add the user after etcd has started.',
+        en: 'Restore without giving a password for this user, and add the user after etcd has started.',
         zh: '请去掉该密码后恢复，并在启动后添加该用户。',
       },
     });

@@ -80,14 +80,14 @@ export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {
   if (totalBytes < DELTA_BYTES_MIN) throw damagedDelta(0, `${totalBytes} bytes are too few for a delta`);
   if (totalBytes > DELTA_BYTES_MAX) throw damagedDelta(0, `${totalBytes} bytes are more than a delta may have`);
   if (tail.length !== DELTA_TAIL_BYTES) {
-    throw damagedDelta(base, `a tail has ${DELTA_TAIL_BYTES} bytes and not ${tail.length}`);
+    throw damagedDelta(base, `the tail must have ${DELTA_TAIL_BYTES} bytes, but has ${tail.length}`);
   }
   if (!tail.subarray(0, 8).equals(FOOTER_MAGIC)) {
     throw damagedDelta(base, 'there is no footer; the object may be truncated');
   }
   if (tail.readUInt16LE(8) !== DELTA_VERSION) throw unknownVersion(tail.readUInt16LE(8));
   if (tail.readUInt16LE(10) !== DELTA_FOOTER_BYTES) {
-    throw damagedDelta(base + 10, 'the footer length of version 1 is 192');
+    throw damagedDelta(base + 10, 'the footer length must be 192 in version 1');
   }
   if (tail.readUInt32LE(CRC_OFFSET) !== crc32c(tail.subarray(0, CRC_OFFSET))) {
     throw damagedDelta(base, 'the footer fails its CRC');
@@ -138,7 +138,7 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   if (footer.bytes !== totalBytes) {
     throw damagedDelta(base + 176, `it was written with ${footer.bytes} bytes and now has ${totalBytes}`);
   }
-  if (footer.timeline === 0) throw damagedDelta(base + 144, 'timelines are counted from 1');
+  if (footer.timeline === 0) throw damagedDelta(base + 144, 'the timeline is 0, but timelines are counted from 1');
   if (firstRevision === 0 || firstRevision > lastRevision) {
     throw damagedDelta(base + 56, `revisions ${firstRevision} to ${lastRevision} are not a valid range`);
   }

@@ -53,7 +53,8 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   // The version is checked before the checksum, which a later version may keep elsewhere.
   const version = bytes.readUInt16LE(8);
   if (version !== DELTA_VERSION) throw unknownVersion(version);
-  if (bytes.readUInt16LE(10) !== DELTA_HEADER_BYTES) throw damagedDelta(10, 'the header length of version 1 is 128');
+  if (bytes.readUInt16LE(10) !== DELTA_HEADER_BYTES)
+    throw damagedDelta(10, 'the header length must be 128 in version 1');
   if (bytes.readUInt32LE(CRC_OFFSET) !== crc32c(bytes.subarray(0, CRC_OFFSET))) {
     throw damagedDelta(CRC_OFFSET, 'the header fails its CRC');
   }
@@ -65,8 +66,8 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   assertZero(bytes, 72, CRC_OFFSET, 0);
   const timeline = bytes.readUInt32LE(24);
   const firstRevision = readSafeUint64(bytes, 64, 0);
-  if (timeline === 0) throw damagedDelta(24, 'timelines are counted from 1');
-  if (firstRevision === 0) throw damagedDelta(64, 'revisions are counted from 1');
+  if (timeline === 0) throw damagedDelta(24, 'the timeline is 0, but timelines are counted from 1');
+  if (firstRevision === 0) throw damagedDelta(64, 'the first revision is 0, but revisions are counted from 1');
   return { codec, clusterId: bytes.readBigUInt64LE(16), timeline, epoch: bytes.toString('hex', 32, 48), firstRevision };
 }
 
@@ -77,7 +78,7 @@ function assertNoKey(bytes: Buffer): void {
   throw new EtcdOpsError('DELTA_DAMAGED', {
     message: `Delta, byte ${KEY_ID_OFFSET}: it contains the key id ${keyId.toString('hex')}, but no version of etcd-ops writes a key id there`,
     remedy: {
-      en: 'If the object is not damaged, another program wrote it. Read it with that program.',
+      en: 'If the object is not damaged, another program wrote it. Read the object with that program.',
       zh: '若该对象完好，则它是由其他程序写入的：请使用那个程序。',
     },
   });

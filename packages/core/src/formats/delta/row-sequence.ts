@@ -66,7 +66,8 @@ export class RowSequence {
   }
 
   #broken(rowMain: Revision, rowSub: number, main: Revision, sub: number): Error {
-    if (main === 0) return this.#errorFor(`the first row is (${rowMain}, ${rowSub}) and not the first of its revision`);
+    if (main === 0)
+      return this.#errorFor(`the first row is (${rowMain}, ${rowSub}), which is not the first row of its revision`);
     return this.#errorFor(`row (${rowMain}, ${rowSub}) does not follow row (${main}, ${sub})`);
   }
 }

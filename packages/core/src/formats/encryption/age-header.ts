@@ -47,7 +47,7 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   const header = file.subarray(0, file.length - EMPTY_PAYLOAD_BYTES);
   if (fileKey === undefined || ageHeaderBytes(header) !== header.length) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
-      message: `The header of an encrypted object would have ${header.length} bytes`,
+      message: `The header of an encrypted object would have ${header.length} bytes, which exceeds the limit`,
       remedy: { en: 'Use fewer recipients.', zh: '请减少接收者（recipient）的数量。' },
     });
   }
@@ -130,7 +130,7 @@ function identityMissing(
   const given =
     identities === undefined
       ? 'no private key (identity) was given'
-      : `the given private keys belong to ${identities.fingerprints.join(', ')}`;
+      : `the given private keys belong to the public keys ${identities.fingerprints.join(', ')}`;
   const find =
     facts === undefined
       ? { en: '', zh: '' }

@@ -8,7 +8,7 @@ const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\
  */
 const OF_SHELL = /[|;&<>`$]/;
 const NO_SHELL = {
-  en: 'The command is not run by a shell. If you need pipes or variables, put them into a script and specify the script. To use the character literally, quote it.',
+  en: 'The command is not run by a shell. If you need pipes or variables, put them into a script and specify the script. To use a special character literally, put it in quotes.',
   zh: '它不经过 shell 运行。请把管道和变量写进脚本并指定该脚本；若就是指该字符本身，请加引号。',
 };
 

@@ -222,7 +222,7 @@ function refuseKeyless(name: string, whole: string): never {
     throw invalidKeys(
       { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },
       {
-        en: 'Decrypt it to a memory-backed file first: `age --decrypt key.age > /dev/shm/key.txt`.',
+        en: 'Decrypt the identity file to a memory-backed file first: `age --decrypt key.age > /dev/shm/key.txt`.',
         zh: '请先把它解密到内存中：`age --decrypt key.age > /dev/shm/key.txt`。',
       },
     );
@@ -261,7 +261,7 @@ async function recipientOfSecret(text: string, where: LocalizedText): Promise<st
         zh: `${where.zh}不是 age 密钥：校验和不匹配`,
       },
       {
-        en: 'A character is wrong or missing. Compare the 58 characters after the prefix with the original.',
+        en: 'A character is wrong or missing. Compare the 58 characters after AGE-SECRET-KEY-1 with the original key.',
         zh: '有字符错误或缺失。请将前缀之后的 58 个字符与原件核对。',
       },
     );

@@ -46,7 +46,10 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   // The most likely mistake is to pass the key itself, which must not end up in an error message.
   if (IDENTITY.test(program)) {
     throw invalidKeys(
-      { en: '--identity-command is a key, not a program', zh: '--identity-command 的值是密钥，而不是程序' },
+      {
+        en: 'The value of --identity-command is a key, not a program',
+        zh: '--identity-command 的值是密钥，而不是程序',
+      },
       {
         en: 'Specify a program that prints the key, or use --identity-file.',
         zh: '请指定一个输出密钥的程序，或使用 --identity-file。',
@@ -157,7 +160,7 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
       zh: `--identity-command 的程序 ${program} ${code === 'ENOENT' ? '不存在' : `无法启动（${code}）`}`,
     },
     {
-      en: 'Install it and make it executable, or specify its full path.',
+      en: 'Install the program and make it executable, or specify its full path.',
       zh: '请安装它并赋予执行权限，或给出完整路径。',
     },
   );

@@ -69,7 +69,7 @@ async function checkOne(text: string): Promise<void> {
   const shown = JSON.stringify(text.length > 40 ? `${text.slice(0, 36)}...` : text);
   if (/^AGE-SECRET-KEY-/i.test(text)) {
     throw invalidKeys(
-      { en: 'A recipient is a secret key', zh: '有一个接收者其实是私钥' },
+      { en: 'A recipient is a secret key, but recipients must be public keys', zh: '有一个接收者其实是私钥' },
       {
         en: 'Remove the secret key from the configuration, and treat it as exposed. Use its public key as the recipient instead: see the line "# public key: age1..." of its key file.',
         zh: '请将它从配置中删除，并视为已泄露；接收者是密钥文件中的 "# public key: age1..." 一行。',
@@ -82,7 +82,10 @@ async function checkOne(text: string): Promise<void> {
         en: `${shown} is an SSH key, which etcd-ops cannot use for encryption`,
         zh: `${shown} 是 SSH 密钥，etcd-ops 不用它加密`,
       },
-      { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
+      {
+        en: 'Create a separate age key for the backups: `age-keygen -o key.txt`.',
+        zh: '请另建一个密钥：`age-keygen -o key.txt`。',
+      },
     );
   }
   if (/^age1(?:tag|tagpq)1/.test(text) || (/^age1[a-z0-9-]+1/.test(text) && !isHybrid(text) && text.length !== 62)) {
@@ -91,7 +94,10 @@ async function checkOne(text: string): Promise<void> {
         en: `${shown} needs an age plugin to be decrypted, and etcd-ops does not support plugins`,
         zh: `${shown} 解密时需要 age 插件，而 etcd-ops 不支持插件`,
       },
-      { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
+      {
+        en: 'Create a separate age key for the backups: `age-keygen -o key.txt`.',
+        zh: '请另建一个密钥：`age-keygen -o key.txt`。',
+      },
     );
   }
   const { Encrypter } = await import('age-encryption');
@@ -101,7 +107,7 @@ async function checkOne(text: string): Promise<void> {
     throw invalidKeys(
       { en: `${shown} is not an age recipient`, zh: `${shown} 不是 age 接收者` },
       {
-        en: 'A recipient looks like age1ql3z7h... and ends in a checksum. Make sure that you copy all of it.',
+        en: 'A recipient (public key) looks like age1ql3z7h... and ends in a checksum. Make sure that you copy the whole key.',
         zh: '接收者形如 age1ql3z7h...，末尾是校验和：请完整复制。',
       },
       cause,

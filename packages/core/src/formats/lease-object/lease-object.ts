@@ -126,7 +126,7 @@ function decodeHeader(bytes: Buffer): { facts: Omit<LeaseObject, 'records'>; cod
   assertZero(bytes, 48, CRC_OFFSET, 0);
   const count = bytes.readUInt32LE(28);
   const timeline = bytes.readUInt32LE(24);
-  if (timeline === 0) throw new Error('timelines are counted from 1');
+  if (timeline === 0) throw new Error('its timeline is 0, but timelines are counted from 1');
   if (count === 0 || count > LEASE_OBJECT_RECORDS_MAX) throw new Error(`the record count ${count} is out of range`);
   return {
     facts: {

@@ -129,7 +129,7 @@ describe('lease objects', () => {
     expect(report.leases.unknown).toEqual([8n, 13n]);
     expect(report.warnings.join('\n')).toContain(keys[3]);
     expect(report.warnings.at(-1)?.text).toMatch(
-      /The TTLs of 2 leases are not in any backup, so 60 s .* --lease-unknown-ttl/,
+      /The TTLs of 2 leases are not in any backup, so a TTL of 60 s was assumed\. .* --lease-unknown-ttl/,
     );
     const verified = await verifyRepository({
       store: repository.store,

@@ -41,7 +41,7 @@ export async function hashKV(file: BoltFile, options: HashKVOptions = {}): Promi
   }
   if (revision > store.revision) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `${file.path}: revision ${revision} is above the file's last one, ${store.revision}`,
+      message: `${file.path}: revision ${revision} is above the file's last revision, ${store.revision}`,
     });
   }
   const yielder = new Yielder({ signal: options.signal });

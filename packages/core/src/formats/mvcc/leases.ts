@@ -25,7 +25,7 @@ export function readLeases(file: BoltFile): Map<bigint, StoredLease> {
   for (let found = cursor.first(); found; found = cursor.next()) {
     if (cursor.key.length !== 8) {
       throw new EtcdOpsError('MVCC_DAMAGED', {
-        message: `Bucket lease: not a lease id: ${cursor.key.toString('hex')}`,
+        message: `Bucket lease: this key is not a lease id: ${cursor.key.toString('hex')}`,
       });
     }
     const id = cursor.key.readBigInt64BE();

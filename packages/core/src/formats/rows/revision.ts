@@ -80,7 +80,7 @@ function readUint64(bytes: Uint8Array, offset: number): number {
   const value = high * TWO_POW_32 + low;
   if (value > Number.MAX_SAFE_INTEGER) {
     throw new EtcdOpsError('MVCC_DAMAGED', {
-      message: `A revision of ${value} is larger than 2^53 and cannot be real`,
+      message: `A revision of ${value} is larger than 2^53, so it cannot be a real revision`,
     });
   }
   return value;

@@ -116,7 +116,7 @@ function settleRevision(path: string, store: StoreRevisions, options: CompactSto
   if (keepHistory && revision !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'A revision to compact at cannot be combined with the option to keep all history',
+        en: 'A compaction revision cannot be combined with the option to keep all history',
         zh: '指定压缩 revision 与保留历史只能二选一',
       },
     });

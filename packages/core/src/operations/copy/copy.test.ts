@@ -180,7 +180,9 @@ describe('a whole repository', () => {
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     await copy();
     const content = await contentOf(one.target);
-    await expect(ofOther({ dryRun: true })).rejects.toThrow('were started independently');
+    await expect(ofOther({ dryRun: true })).rejects.toThrow(
+      'were not copied from the source store, but were started independently',
+    );
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     expect(await contentOf(one.target)).toEqual(content);
   });

@@ -96,7 +96,7 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   const [place, key] = [options.target.description, receiptKey(options.cluster)];
   throw new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} received its last backups from a different store (copied by the host ${host} at ${startedAt})`,
+      en: `${place} received its last backups from a different store than the source of this copy. The host ${host} copied those backups at ${startedAt}`,
       zh: `${place} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
     },
     remedy: {

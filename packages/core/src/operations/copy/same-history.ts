@@ -144,11 +144,11 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
   if (mismatch.kind === 'unknown') {
     return new EtcdOpsError('STORE_EXISTS', {
       message: {
-        en: `The backups of ${cluster} in ${place} were started independently of the source store. It could not be verified that both stores have backups of the same cluster`,
+        en: `The backups of ${cluster} in ${place} were not copied from the source store, but were started independently. It could not be verified that both stores have backups of the same cluster`,
         zh: `${place} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
       },
       remedy: {
-        en: 'Nothing was copied. If the backups are encrypted, run copy once with --identity-file and the encryption keys of both stores. Otherwise, copy into an empty bucket or directory.',
+        en: 'Nothing was copied. If the backups are encrypted, run `etcd-ops copy` once with --identity-file and the encryption keys of both stores. Otherwise, copy into an empty bucket or directory.',
         zh: '未复制任何内容。若备份已加密，请运行一次 copy，并用 --identity-file 给出两个存储的密钥；否则请复制到空的 bucket 或目录。',
       },
       facts: { key },

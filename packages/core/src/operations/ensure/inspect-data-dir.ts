@@ -205,7 +205,7 @@ async function compareWithLog(
   }
   const match = matchLog(file, runs);
   if (match.kind === 'contradicts') {
-    throw new Broken(`the database does not contain what entry ${match.index} of the log wrote`);
+    throw new Broken(`the database does not contain the data that entry ${match.index} of the log wrote`);
   }
 }
 

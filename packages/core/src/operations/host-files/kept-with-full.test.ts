@@ -85,7 +85,7 @@ test('the files of each host are found beside their full, and opened with their 
   await expect(fetchHostFiles(store, newest, undefined)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
   expect(chooseHostFiles(inventory, 'cp1', { kind: 'revision', revision: 19 }).revision).toBe(10);
   expect(() => chooseHostFiles(inventory, 'cp3', { kind: 'latest' })).toThrow(
-    'no files of the host cp3, only of cp1, cp2.example.com',
+    'no files of the host cp3. They contain files only of cp1, cp2.example.com',
   );
 });
 
@@ -96,7 +96,7 @@ test('hosts whose names begin alike get their own files, of the newest full up t
   for (const host of hosts) {
     expect(chooseHostFiles(inventory, host, { kind: 'revision', revision: 20 })).toMatchObject({ host, revision: 20 });
   }
-  expect(() => chooseHostFiles(inventory, 'cp', { kind: 'latest' })).toThrow('no files of the host cp,');
+  expect(() => chooseHostFiles(inventory, 'cp', { kind: 'latest' })).toThrow('no files of the host cp. They');
 });
 
 test('they are removed with their full, neither earlier nor later', async () => {

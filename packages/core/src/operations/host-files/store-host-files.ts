@@ -115,7 +115,7 @@ export function chooseHostFiles(
   const hosts = [...new Set(found.map((entry) => entry.host))].toSorted();
   const { cluster } = inventory;
   throw new EtcdOpsError('HOST_FILES_MISSING', {
-    message: `The backups of ${cluster} contain no files of the host ${host}${hosts.length === 0 ? '' : `, only of ${hosts.join(', ')}`}`,
+    message: `The backups of ${cluster} contain no files of the host ${host}${hosts.length === 0 ? '' : `. They contain files only of ${hosts.join(', ')}`}`,
     ...(hosts.length === 0 ? {} : { remedy: `Specify the host: --files-host ${hosts[0]}` }),
     facts: { cluster, host, hosts: hosts.join(', ') },
   });

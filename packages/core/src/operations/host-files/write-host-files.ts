@@ -76,7 +76,7 @@ export async function writeHostFiles(
   } catch (error) {
     if (isEtcdOpsError(error)) throw error;
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `The files could not be restored to ${directory}`,
+      message: `The host files could not be restored to ${directory}`,
       facts: { path: directory },
       cause: error,
     });
@@ -100,7 +100,7 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: `${shownPath(tree.root.subarray(1))} already contains different files at these paths: ${names.join(', ')}${more}`,
     remedy: {
-      en: 'Nothing was written. Restore to an empty directory and compare the files, or replace them with --files-overwrite.',
+      en: 'Nothing was written. Restore to an empty directory and compare the files, or use --files-overwrite to replace the existing files.',
       zh: '未写入任何内容。请恢复到空目录后比较，或用 --files-overwrite 覆盖它们。',
     },
     facts: { path: shownPath(tree.root.subarray(1)) },

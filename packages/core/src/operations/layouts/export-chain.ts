@@ -63,7 +63,7 @@ export function planExport(
   if (known > head) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {
-        en: `The target already contains revision ${known}, but the timeline to export ends at ${head}`,
+        en: `The target already contains revision ${known}, but the backup history (timeline) to export ends at revision ${head}`,
         zh: `目标中已有 revision ${known}，而该时间线止于 ${head}`,
       },
       remedy: {

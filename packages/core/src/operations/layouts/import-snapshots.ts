@@ -112,7 +112,7 @@ function requireOnlyImports(inventory: Inventory, store: ObjectStore): void {
   if (captured === undefined) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: {
-      en: `${inventory.cluster} in ${store.description} already contains backups that were not imported`,
+      en: `${inventory.cluster} in ${store.description} already contains backups that were not imported, so nothing can be imported into it`,
       zh: `${store.description} 中的 ${inventory.cluster} 已有并非导入的备份`,
     },
     remedy: {

@@ -87,7 +87,7 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
     const { keys, revision } = diverged;
     throw new EtcdOpsError('PROOF_FAILED', {
       message: {
-        en: `${keys.join(' and ')} differ at revision ${revision}, so they are not merged`,
+        en: `The deltas ${keys.join(' and ')} differ at revision ${revision}, so they are not merged`,
         zh: `${keys.join(' 与 ')} 在 revision ${revision} 处不一致，因此不予合并`,
       },
     });

@@ -383,10 +383,10 @@ describe('the merge plan', () => {
     expect(planMerges(inventory, { windowsMs, settleMs: 10 * minute, bytesMax: 512 * 1024 * 1024 }, nowMs)).toEqual([]);
   });
 
-  test('refuses windows that are invalid: each must be a whole multiple', () => {
+  test('refuses windows that are invalid: each window must be a whole multiple', () => {
     for (const windowsMs of [[], [60_000, 90_000], [60_000, 60_000], [0]]) {
       expect(() => planMerges(inventoryOf([], []), { ...policy, windowsMs }, 0)).toThrow(
-        'are invalid: each must be a whole multiple',
+        'are invalid: each window must be a whole multiple',
       );
     }
   });

@@ -176,7 +176,7 @@ function assertPolicy({ windowsMs, settleMs, bytesMax }: MergePolicy): void {
   if (windowsMs.length > 0 && windowsMs.every(isStep) && settleMs >= 0 && bytesMax > 0) return;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The merge windows ${windowsMs.join(', ')} ms are invalid: each must be a whole multiple of the one before it`,
+      en: `The merge windows ${windowsMs.join(', ')} ms are invalid: each window must be a whole multiple of the one before it`,
       zh: `合并的时间窗口 ${windowsMs.join('、')} ms 无效：每个都必须是前一个的整数倍`,
     },
   });

@@ -192,7 +192,7 @@ class CachedRuns extends SingleRuns {
       const { path, full } = this.#entry;
       rmSync(path, { recursive: true, force: true });
       throw new DamagedObjectError('OBJECT_DAMAGED', full, {
-        rule: `it was damaged after it had been checked: ${describeError(cause)}`,
+        rule: `it passed an earlier check, but has been damaged since: ${describeError(cause)}`,
         remedy: {
           en: 'Try again. If other backups cover this point in time, the next attempt uses them instead of the damaged file.',
           zh: '请重试。若有其他备份，下次会改用它们恢复该时间点。',

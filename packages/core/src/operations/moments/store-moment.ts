@@ -20,9 +20,9 @@ export function revisionMissing(
     message: `${source} contains ${held}, not ${wanted}`,
     remedy:
       lowest === newest
-        ? { en: 'Specify that revision, or omit the revision.', zh: '请指定该 revision，或将其省略。' }
+        ? { en: 'Specify the revision that is available, or omit the revision.', zh: '请指定该 revision，或将其省略。' }
         : {
-            en: 'Specify a revision in that range, or omit the revision to get the newest state.',
+            en: 'Specify a revision in the available range, or omit the revision to get the newest state.',
             zh: '请指定该范围内的 revision；省略则使用最新状态。',
           },
     facts: { path: source, revision: wanted },

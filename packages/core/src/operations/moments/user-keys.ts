@@ -221,7 +221,7 @@ export class UserKeys {
   #grow(end: number): void {
     if (end > WORDS_MAX) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {
-        message: 'Keys that take more than 8 GiB of memory cannot be indexed',
+        message: 'The keys cannot be indexed, because together they take more than 8 GiB of memory',
       });
     }
     if (end > this.words.length) {

@@ -62,7 +62,7 @@ export async function readWholeTail(
     entries.push({ type, index, data: Buffer.from(data) });
   });
   if (hole !== undefined || lastIndex < afterIndex) {
-    const found = hole === undefined ? `ends at entry ${lastIndex}` : `continues at entry ${hole}`;
+    const found = hole === undefined ? `ends at entry ${lastIndex}` : `has a gap, and continues at entry ${hole}`;
     throw new EtcdOpsError('WAL_DAMAGED', {
       message: `${segments.at(-1)?.path}: the database has applied entry ${afterIndex}, but the log ${found}`,
     });

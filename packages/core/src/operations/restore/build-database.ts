@@ -40,12 +40,12 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
   const info = readStoreInfo(file);
   const { manifest } = full;
   if (info.revision !== manifest.revision || info.compactRevision !== manifest.compactRevision) {
-    const rule = `it is at revision ${info.revision}, compacted at ${info.compactRevision}, but its manifest says ${manifest.revision}, compacted at ${manifest.compactRevision}`;
+    const rule = `it is at revision ${info.revision}, compacted at ${info.compactRevision}, but its manifest says revision ${manifest.revision}, compacted at ${manifest.compactRevision}`;
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
   }
   if (revision < info.compactRevision || revision < info.revision !== cutFull) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `The restore plan needs revision ${revision}, which cannot be restored from ${full.key}`,
+      message: `The restore needs revision ${revision}, which cannot be restored from ${full.key}`,
     });
   }
   const leases = readLeases(file);
@@ -165,7 +165,7 @@ export function checkDatabase(
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `The revision, compact revision and raft index of the restored database are ${found.join(', ')}, but should be ${expected.join(', ')}`,
       remedy: {
-        en: 'No files were left behind. This is a bug in etcd-ops: please report it, and include the restore plan.',
+        en: 'No files were left behind. This is a bug in etcd-ops: please report it, and include the output of `restore --plan`.',
         zh: '未留下任何文件。这是 etcd-ops 的缺陷，请连同恢复计划一起报告。',
       },
     });

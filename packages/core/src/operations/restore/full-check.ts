@@ -141,7 +141,7 @@ export function databaseBytesOf(full: FullEntry, fileBytes: number, skipHashChec
 }
 
 function wrongSha256(full: FullEntry, found: string): DamagedObjectError {
-  return damaged(full, `its SHA-256 is ${found}, not what its manifest says`);
+  return damaged(full, `its SHA-256 is ${found}, which is not what its manifest says`);
 }
 
 function damaged({ key }: FullEntry, rule: string): DamagedObjectError {

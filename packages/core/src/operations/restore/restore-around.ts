@@ -169,7 +169,7 @@ export function refusePartialBump(
       zh: `安全的 revision 提升量取决于当前时间，分别恢复的成员会得到不同的 revision，而本次只恢复 ${initialCluster.length} 个成员中的 ${dataDirs.length} 个`,
     },
     remedy: (say) => ({
-      en: `Restore all members at once, or give all of them the same bump. At present, it is safe to bump by ${by} revisions and mark them as compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
+      en: `Restore all members at once, or bump the revision of every member by the same amount. At present, it is safe to bump by ${by} revisions and mark the revisions as compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
       zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
     }),
     facts: { path: dataDirs[0]?.dataDir },

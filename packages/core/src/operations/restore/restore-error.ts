@@ -36,7 +36,7 @@ export async function restoreError(thrown: unknown, { dataDirs, signal, forecast
   return new EtcdOpsError('DISK_FAILED', {
     ...details,
     remedy: {
-      en: `Each member needs about ${database} MB for its database, and etcd needs another ${log} MB for its log when it starts${unpacked === undefined ? '' : `. The unpacked full snapshot takes another ${unpacked} MB until the restore ends`}. Free up disk space, or specify a directory on another disk.`,
+      en: `Each member needs about ${database} MB for its database, and etcd needs another ${log} MB for its write-ahead log when it starts${unpacked === undefined ? '' : `. The unpacked full snapshot takes another ${unpacked} MB until the restore ends`}. Free up disk space, or specify a directory on another disk.`,
       zh: `每个成员的数据库约需 ${database} MB，etcd 启动时其日志另需 ${log} MB${unpacked === undefined ? '' : `；恢复结束之前，解包的全量备份还要占用 ${unpacked} MB`}。请腾出空间，或指定其他磁盘上的目录。`,
     },
   });

@@ -197,13 +197,13 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   const members = options.dataDirs.map((wanted) => settleMember(wanted, membership));
   checkPlaces(directoriesOf(members), options);
   if (new Set(members.map(({ member }) => member.id)).size !== members.length) {
-    throw usage({ en: 'A member has two data directories', zh: '同一个成员有两个数据目录' });
+    throw usage({ en: 'A member has two data directories, but may have only one', zh: '同一个成员有两个数据目录' });
   }
   const { etcdVersion } = options.plan.full.manifest;
   const target = options.target ?? targetOfVersion(etcdVersion);
   if (target === undefined) {
     throw usage({
-      en: `The full snapshot was taken from etcd '${etcdVersion}': specify the etcd version to restore for (${ETCD_TARGETS.join(', ')})`,
+      en: `The full snapshot was taken from etcd '${etcdVersion}', which is not a known version: specify the etcd version to restore for (${ETCD_TARGETS.join(', ')})`,
       zh: `该全量备份由 etcd '${etcdVersion}' 生成：请指定目标版本系列（${ETCD_TARGETS.join('、')}）`,
     });
   }

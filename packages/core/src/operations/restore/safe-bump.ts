@@ -105,7 +105,7 @@ function explain(bump: Omit<SafeBump, 'explanation'>, latestMs: number): string 
     latestMs === 0
       ? `The time of the last captured change is unknown, so it is assumed to be ${Math.ceil(bump.lagMs / 1000)} s ago, one day before the newest full snapshot`
       : `The last change was captured at ${new Date(latestMs).toISOString()}, and the old cluster may have run for another ${Math.ceil(bump.lagMs / 1000)} s`;
-  return `The highest revision in the backups is ${bump.highestCaptured}. ${lag}. ${rate}. With a safety factor of two, no watcher can have passed revision ${bump.revision}, so the revision is bumped by ${bump.by}.`;
+  return `The highest revision in the backups is ${bump.highestCaptured}. ${lag}. ${rate}. With a safety factor of two, no watching client can have passed revision ${bump.revision}, so the revision is bumped by ${bump.by}.`;
 }
 
 /** Revisions with their observation times, from names and manifests. */

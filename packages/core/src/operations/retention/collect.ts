@@ -110,11 +110,11 @@ export function livePins(records: RetentionRecords, nowMs: number): StoredRecord
   if (unreadable !== undefined) {
     throw new EtcdOpsError('MANIFEST_DAMAGED', {
       message: {
-        en: `The pin ${unreadable.key} cannot be read, so what it protects is unknown: ${unreadable.reason}`,
+        en: `The pin ${unreadable.key} cannot be read, so it is unknown which backups it protects from deletion: ${unreadable.reason}`,
         zh: `无法读取固定点 ${unreadable.key}，因此不知道它保护的是什么`,
       },
       remedy: {
-        en: 'No backups are deleted while this pin exists. Remove it by its ID with `etcd-ops unpin`, and create a new pin with `pin`.',
+        en: 'No backups are deleted while this unreadable pin exists. Remove the pin by its ID with `etcd-ops unpin`, and create a new pin with `pin`.',
         zh: '只要该固定点存在，就不会删除任何备份。请用 `etcd-ops unpin` 按 ID 解除它，再用 `pin` 重新固定。',
       },
     });

@@ -214,7 +214,7 @@ function pinToRemove({ pins, damaged }: RetentionRecords, cluster: string, id: s
     const known = keys.map((key) => pins.find((pin) => pin.key === key)?.record.name ?? idOf(key)).join(', ');
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message: {
-        en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `; its pins: ${known}`}`,
+        en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `. Its pins are: ${known}`}`,
         zh: `集群 ${cluster} 没有固定点 ${id}；现有：${known || '无'}`,
       },
       remedy: (say) => ({ en: `${say.command('list')} shows the pins.`, zh: `${say.command('list')} 会列出固定点。` }),

@@ -71,7 +71,7 @@ async function hashLocalFull(path: string, { full, signal, onBytes }: CheckFullO
     throw damaged(full, `it has ${found.bytes} bytes, but its manifest says ${storedBytes}`);
   }
   if (found.sha256 !== storedSha256) {
-    throw damaged(full, `its SHA-256 is ${found.sha256}, not what its manifest says`);
+    throw damaged(full, `its SHA-256 is ${found.sha256}, which is not what its manifest says`);
   }
   if (found.bodySha256 !== found.trailer) {
     const rule = `its SHA-256 is ${found.bodySha256}, but etcd appended ${found.trailer}`;

@@ -16,12 +16,13 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
   return [
     ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
       const remedy =
-        'Restores skip this object. The report shows what can still be restored. Keep the object until you know what damaged it.';
+        'Restores skip this object. The report shows what can still be restored. Do not delete the object until you know what damaged it.';
       return { id: 'unusable', kind: isUnavailable ? 'note' : 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
       if (missing === 'data') {
-        const remedy = 'Find out what deleted the snapshot. etcd-ops never deletes a snapshot before its manifest.';
+        const remedy =
+          'Find out what deleted the snapshot. etcd-ops did not, because it always deletes the manifest (metadata file) before the snapshot.';
         return {
           id: 'full-gone',
           kind: 'damaged',
@@ -30,7 +31,7 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
           remedy,
         };
       }
-      const why = 'it has no manifest, so its upload is still running or was interrupted';
+      const why = 'it has no manifest (metadata file), so its upload is still running or was interrupted';
       return {
         id: 'no-manifest',
         kind: 'note',

@@ -117,5 +117,5 @@ const REMEDIES: Readonly<Record<NonNullable<ProofOutcome['failure']>['step'], st
   boot: 'Restore into a directory, and start etcd on it to see the complete etcd log.',
   write:
     "The cluster's alarms are restored together with its data. Check them with `etcd-ops members`, or use `restore --clear-alarms`.",
-  check: 'The restored cluster works, but does not contain what your check expects.',
+  check: 'The restored cluster works, but does not contain the data that your check command expects.',
 };

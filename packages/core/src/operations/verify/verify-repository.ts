@@ -329,7 +329,7 @@ class Verification {
         kind: 'note',
         what: key,
         why: `this hash recorded from etcd cannot be used: ${reason}`,
-        remedy: 'No action is needed: restores do not use this hash.',
+        remedy: 'No action is needed: this hash is used only for verification, and restores do not need it.',
       });
     }
   }
@@ -460,7 +460,7 @@ function proofFindings(record: ProofRecord): Finding[] {
   else if (verdict === 'open') {
     const remedy = lacksKey
       ? UNREADABLE_REMEDY
-      : 'These backups can be compared with etcd once the next full snapshot, or the next hash from etcd, has been uploaded.';
+      : 'These backups can be compared with etcd once the next full snapshot, or the next data hash that etcd computes, has been uploaded.';
     findings.push({ id: lacksKey ? 'unreadable' : 'unproven', kind: lacksKey ? 'partial' : 'note', what, why, remedy });
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {

@@ -246,7 +246,7 @@ export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOp
       zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
     },
     remedy: {
-      en: 'The credentials need permission to read and set object retention. Also check that no policy limits the lock period to less than you requested.',
+      en: 'The credentials need permission to read and set object retention. Also check that no access policy limits the lock period to less than you requested.',
       zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
     },
     facts: { key: first.key },
@@ -270,7 +270,7 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
       zh: `${description} 用同一条策略锁定所有对象，无法单独延长`,
     },
     remedy: {
-      en: "Extend the bucket's retention period instead. Add as much time as passes between two full snapshots.",
+      en: "Extend the bucket's retention period instead. Lengthen that period by the interval between two full snapshots.",
       zh: '请将 bucket 的保留策略再延长两次全量备份的间隔。',
     },
   });

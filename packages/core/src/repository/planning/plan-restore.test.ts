@@ -338,7 +338,7 @@ test('a time between known ones gives the state before it; a time in a gap is re
     latestObservedMs: minute(60),
     warnings: [
       {
-        text: '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z. This is the state at that capture; later changes are not in the backups.',
+        text: '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z. The state at that capture was selected; later changes are not in the backups.',
       },
     ],
   });
@@ -352,7 +352,7 @@ test('a time between known ones gives the state before it; a time in a gap is re
       expect.objectContaining({
         code: 'TIME_NOT_RESTORABLE',
         message: expect.stringMatching(
-          /was not captured: revisions 21 to 49 of timeline 1 .* You can restore revision 20, reached at 2026-11-20T06:20:00.000Z, or revision 50, the first after the gap$/,
+          /was not captured: revisions 21 to 49 of timeline 1 .* You can restore revision 20, which etcd reached at 2026-11-20T06:20:00.000Z\. You can also restore revision 50, the first after the gap$/,
         ),
       }),
     );

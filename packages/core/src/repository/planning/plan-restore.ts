@@ -248,7 +248,7 @@ function planSnapshot(inventory: Inventory, key: string): RestorePlan {
   }
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   const kind = parseObjectKey(key)?.kind;
-  const hint = kind === 'delta' || kind === 'manifest' ? `; that is the key of a ${kind}` : '';
+  const hint = kind === 'delta' || kind === 'manifest' ? `; that is the key of a ${kind}, not of a full snapshot` : '';
   const names = pinNames(inventory.retention?.pins ?? []);
   throw new EtcdOpsError('STORE_NOT_FOUND', {
     message: {

@@ -138,9 +138,10 @@ function resolveInTimeline(
  * gap, because the operator must decide what to restore instead.
  */
 function insideGap(gap: Gap, found: TimePoint, timeMs: number, all: readonly TimelineInventory[]): EtcdOpsError {
-  const behind = gap.before === undefined ? '' : `, or revision ${gap.before}, the first after the gap`;
+  const behind =
+    gap.before === undefined ? '' : `. You can also restore revision ${gap.before}, the first after the gap`;
   const message = `The state at ${iso(timeMs)} was not captured: ${describeGap(gap)}`;
-  const reached = gap.after === found.revision ? `, reached at ${iso(found.timeMs)}` : '';
+  const reached = gap.after === found.revision ? `, which etcd reached at ${iso(found.timeMs)}` : '';
   return timeNotRestorable(`${message}. You can restore revision ${gap.after}${reached}${behind}`, all, iso(timeMs));
 }
 

@@ -109,7 +109,7 @@ export class AzureSettingsSource {
 function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: 'Azure has no profiles', zh: 'Azure 没有 profile' },
+      message: { en: 'Azure has no profiles, so a credentials profile cannot be used', zh: 'Azure 没有 profile' },
       remedy: (say) => ({
         en: `Use ${say.option('store-credentials-dir')}, or sign in with \`az login\` and specify ${say.option('store-account')}.`,
         zh: '请使用 --store-credentials-dir，或用 `az login` 登录并指定 --store-account。',
@@ -217,7 +217,7 @@ function noAccount(): EtcdOpsError {
       zh: '无法确定该 Azure 容器所属的存储账户',
     },
     remedy: (say) => ({
-      en: `Specify it with ${say.option('store-account')}, AZURE_STORAGE_ACCOUNT, or a file named storageAccount next to the credentials.`,
+      en: `Specify the storage account with ${say.option('store-account')}, AZURE_STORAGE_ACCOUNT, or a file named storageAccount next to the credentials.`,
       zh: '请指定 --store-account 或 AZURE_STORAGE_ACCOUNT，或在凭证旁放一个名为 storageAccount 的文件。',
     }),
   });

@@ -147,7 +147,7 @@ async function readFolder(paths: readonly string[]): Promise<CredentialValues> {
 
 async function readText(path: string): Promise<string> {
   if ((await stat(path)).size > FILE_BYTES_MAX) {
-    throw new EtcdOpsError('STORE_CREDENTIALS', { message: `${path} is too large for a credential` });
+    throw new EtcdOpsError('STORE_CREDENTIALS', { message: `${path} is too large for a credentials file` });
   }
   try {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));

@@ -29,7 +29,7 @@ export function parseListPage(body: Buffer, names: ListedNames): ListPage {
   let tail = head;
   while (at >= 0) {
     const end = text.indexOf('</Contents>', at);
-    if (end < 0) throw new Error('an object of the list has no end');
+    if (end < 0) throw new Error('an entry in the list of objects has no closing tag');
     objects.push(parseObject(text.slice(at, end), names));
     at = text.indexOf('<Contents>', end);
     if (at < 0) tail = head + text.slice(end);

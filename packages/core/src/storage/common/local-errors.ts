@@ -8,11 +8,11 @@ const REMEDIES: Record<string, string> = {
   EACCES: 'The user that etcd-ops runs as needs read, write and execute permissions on the bucket directory.',
   EPERM: 'The user that etcd-ops runs as needs read, write and execute permissions on the bucket directory.',
   EROFS: 'The file system is mounted read-only: mount it writable, or check the kernel log for the reason.',
-  EIO: 'The disk is failing: check the kernel log, and do not trust its data.',
+  EIO: 'The disk is failing: check the kernel log, and do not trust the data on this disk.',
   EMFILE: 'Too many open files: raise the limit of the process (ulimit -n).',
-  ENFILE: 'Too many open files on this machine.',
-  ENOTDIR: 'A file exists where a directory is needed: move it away.',
-  ESTALE: 'The network file system lost the directory: mount it again.',
+  ENFILE: 'Too many files are open on this machine.',
+  ENOTDIR: 'A file exists where a directory is needed: move that file away.',
+  ESTALE: 'The network file system lost the bucket directory: mount the file system again.',
 };
 
 /** Returns the code of a node:fs error (`ENOENT`); '' for other errors. */

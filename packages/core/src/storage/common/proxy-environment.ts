@@ -36,7 +36,7 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
 function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({
-    en: `${why.en}, so ${host} is reached WITHOUT a proxy. Set an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
+    en: `${why.en}. Therefore ${host} is reached WITHOUT a proxy. Set an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
     zh: `${why.zh}，因此将不经代理直接连接 ${host}。请在 ${variable} 中指定 HTTP 代理，或把该主机加入 NO_PROXY。`,
   });
 }

@@ -34,7 +34,7 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Ope
   }
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `--store-as-of needs a bucket with versioning, and ${store.description} ${versioning === 'off' ? 'keeps' : 'shows'} no versions`,
+      en: `--store-as-of needs a bucket with versioning, but ${store.description} ${versioning === 'off' ? 'keeps' : 'shows'} no versions`,
       zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} ${versioning === 'off' ? '不保留版本' : '中看不到任何版本'}`,
     },
     remedy: {

@@ -62,7 +62,10 @@ const endpointSchema = lazily(() =>
         zh: '应为 host、host:port 或 http(s)://host:port，不带凭证和路径',
       }),
     )
-    .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' })),
+    .refine(
+      hasPossiblePort,
+      rule({ en: 'the port must be a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' }),
+    ),
 );
 
 function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpointPath']>): z.ZodString {

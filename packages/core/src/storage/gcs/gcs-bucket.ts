@@ -329,7 +329,7 @@ export class GcsBucket implements RemoteBucket {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);
     if (isEmptyRange(range) || object.bytes <= ('from' in range ? range.from : 0)) return emptyRead(object, range);
-    const detail = 'no content for an object that exists';
+    const detail = 'the store returned no content for an object that exists';
     throw this.#connection.http.failure(`Reading ${key}`, { reason: 'WrongAnswer', detail });
   }
 

@@ -56,7 +56,10 @@ export class GcsSettingsSource {
     const { directory, file, profile } = this.#spec.credentials ?? {};
     if (profile !== undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: 'Google Cloud has no profiles', zh: 'Google Cloud 没有 profile' },
+        message: {
+          en: 'Google Cloud has no profiles, so a credentials profile cannot be used',
+          zh: 'Google Cloud 没有 profile',
+        },
         remedy: (say) => ({
           en: `Use ${say.option('store-credentials-file')}, or sign in with \`gcloud auth application-default login\`.`,
           zh: '请使用 --store-credentials-file，或用 `gcloud auth application-default login` 登录。',
@@ -88,7 +91,7 @@ async function findCredentialFile(place: string): Promise<string> {
   const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
   if (name !== undefined) return join(place, name);
   throw unusable(
-    `${place} contains neither ${GARDENER_FILES.join(' nor ')}, and has ${others.length} other JSON files instead of exactly one`,
+    `${place} contains neither ${GARDENER_FILES.join(' nor ')}. It has ${others.length} other JSON files instead of exactly one, so the credentials file cannot be identified`,
   );
 }
 
@@ -114,7 +117,10 @@ function originOf(text: string): string {
       en: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is not a valid Cloud Storage URL`,
       zh: `${ENDPOINT_FILE} 或 STORAGE_EMULATOR_HOST 中的 endpoint 不是 Cloud Storage 的地址`,
     },
-    remedy: { en: 'Write it as https://storage.googleapis.com.', zh: '请写成 https://storage.googleapis.com。' },
+    remedy: {
+      en: 'Write the endpoint as a URL, such as https://storage.googleapis.com.',
+      zh: '请写成 https://storage.googleapis.com。',
+    },
   });
 }
 

@@ -93,7 +93,7 @@ export class DirectoryMaker {
           en: `The bucket directory ${this.#root} cannot be created`,
           zh: `无法创建 bucket 目录 ${this.#root}`,
         },
-        remedy: { en: 'Specify a directory on a disk.', zh: '请指定磁盘上的目录。' },
+        remedy: { en: 'Specify a directory on a regular, writable file system.', zh: '请指定磁盘上的目录。' },
         cause,
       });
     });

@@ -306,7 +306,7 @@ describe('roles', () => {
       ALIBABA_CLOUD_OIDC_TOKEN_FILE: '/var/run/secrets/token',
     };
     expect(ossCredentialSources(undefined, env).map(({ name }) => name)).toContain(
-      'the RAM role acs:ram::1:role/backup by OIDC',
+      'the RAM role acs:ram::1:role/backup (assumed with OIDC)',
     );
     const named = ossCredentialSources(undefined, { ALIBABA_CLOUD_ECS_METADATA: 'backup' });
     expect(named.at(-1)!.name).toBe('the RAM role backup of this machine');

@@ -36,7 +36,7 @@ export function parseOssEndpoint(
     if (plainRegion === undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `Neither endpoint nor region is known for the OSS bucket ${bucket}`,
+          en: `Neither the endpoint nor the region is known for the OSS bucket ${bucket}`,
           zh: `无法确定 OSS bucket ${bucket} 的 endpoint 或 region`,
         },
         remedy: {

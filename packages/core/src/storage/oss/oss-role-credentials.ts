@@ -98,7 +98,7 @@ export function oidcRoleSource({
   sessionName,
   stsUrl,
 }: OidcRoleOptions): OssCredentialSource {
-  const name = `the RAM role ${roleArn} by OIDC`;
+  const name = `the RAM role ${roleArn} (assumed with OIDC)`;
   return {
     name,
     read: async () => {

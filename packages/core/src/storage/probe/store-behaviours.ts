@@ -121,7 +121,7 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
   }
   return (await store.get(key)).equals(winners[0]!)
     ? undefined
-    : no({ en: 'a refused put replaced the object', zh: '被拒绝的写入覆盖了对象' });
+    : no({ en: 'a write that the store refused still replaced the object', zh: '被拒绝的写入覆盖了对象' });
 }
 
 async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -154,7 +154,7 @@ async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<
     }
   }
   return (await store.stat(kept)) === undefined
-    ? no({ en: 'another object was deleted, too', zh: '其他对象也被删除了' })
+    ? no({ en: 'deleting one object also deleted another object', zh: '其他对象也被删除了' })
     : undefined;
 }
 
@@ -174,7 +174,7 @@ async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Do
   }
   return (await listFolders(store, folder)).toSorted().join() === 'a,a-b'
     ? undefined
-    : no({ en: 'not every folder was found', zh: '没有找到全部目录' });
+    : no({ en: 'the listing did not show every folder', zh: '没有找到全部目录' });
 }
 
 async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -223,7 +223,10 @@ async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | u
   await store.delete([key]).catch(() => undefined);
   const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (kept.length < 2) {
-    return no({ en: 'a replaced or deleted object left no version', zh: '被覆盖或删除的对象没有留下版本' });
+    return no({
+      en: 'the store kept no old version of a replaced or deleted object',
+      zh: '被覆盖或删除的对象没有留下版本',
+    });
   }
   const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
   return read.equals(first)

@@ -50,7 +50,7 @@ export const REMOTE_PROVIDERS = {
       /** The storage account of the container. By default, it comes from the credentials, the environment or the endpoint. */
       account: z
         .string()
-        .regex(/^[a-z0-9]{3,24}$/, '3 to 24 lower-case letters and digits')
+        .regex(/^[a-z0-9]{3,24}$/, 'must be 3 to 24 lower-case letters and digits')
         .exactOptional(),
     }),
     flags: { storeAccount: { setting: 'account' } },

@@ -91,14 +91,14 @@ async function complete(
   const found = await bucket.stat(key, { signal });
   if (found?.bytes === bytes && (answerLost === undefined || found.etag !== done.before?.etag)) return;
   throw new EtcdOpsError('STORE_FAILED', {
-    message: `Writing ${key} failed at ${bucket.description}: the upload was completed, but there is ${found === undefined ? 'no such object' : `an object of ${found.bytes} bytes`} instead of ${bytes} bytes`,
+    message: `Writing ${key} failed at ${bucket.description}: the upload was completed, but ${found === undefined ? 'the object does not exist' : `the object has ${found.bytes} bytes instead of ${bytes} bytes`}`,
     ...(answerLost === undefined ? {} : { cause: answerLost }),
   });
 }
 
 function tooManyParts({ key, partBytes, bucket }: MultipartUpload): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `${key} is larger than ${bucket.limits.partsMax} parts of ${partBytes} bytes`,
+    message: `${key} is too large to upload: it does not fit into the store's limit of ${bucket.limits.partsMax} parts of ${partBytes} bytes`,
     remedy: { en: 'Increase --min-chunk-size.', zh: '请调大 --min-chunk-size。' },
   });
 }

@@ -17,7 +17,7 @@ export function namingCredentials(inner: RemoteBucket, { provider, credentials }
       const { code, message, remedy, facts, cause } = error;
       if (source !== undefined && message.includes(source)) throw error;
       throw EtcdOpsError.relayed(code, {
-        message: `${message}; they come from ${source ?? "the provider's default profile or the role of this machine"}`,
+        message: `${message}; the credentials come from ${source ?? "the provider's default profile or the role of this machine"}`,
         remedy,
         facts: { ...facts, ...(source !== undefined && { credentialsFrom: source }) },
         cause,

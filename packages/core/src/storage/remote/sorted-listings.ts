@@ -44,7 +44,7 @@ export class SortedListings {
     }
     const sorted = await this.#readAndSort(prefix, options);
     if (sorted.filter((object) => object.key <= given.last && isNeeded(object)).length > given.count) {
-      const message = `Listing ${prefix} failed at ${this.#bucket.description}: a later page had earlier keys`;
+      const message = `Listing ${prefix} failed at ${this.#bucket.description}: the list is out of order, because a later page had earlier keys`;
       throw new EtcdOpsError('STORE_FAILED', { message });
     }
     yield* sorted.filter(({ key }) => key > given.last);

@@ -157,7 +157,7 @@ export class S3Connection {
       return new EtcdOpsError('CONFIG_INVALID', {
         message: { en: `The region of ${this.description} is not known`, zh: `无法确定 ${this.description} 的 region` },
         remedy: (say) => ({
-          en: `Specify it with ${say.option('store-region')}, AWS_REGION or a file named region next to the credentials.`,
+          en: `Specify the region with ${say.option('store-region')}, AWS_REGION or a file named region next to the credentials.`,
           zh: '请指定 --store-region 或 AWS_REGION，或在凭证旁放一个名为 region 的文件。',
         }),
       });

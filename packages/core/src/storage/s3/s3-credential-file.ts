@@ -30,7 +30,7 @@ const FORMS = {
   zh: '请提供新建密钥时得到的 CSV 或 JSON、形如 ~/.aws/credentials 的文件、形如 AWS_ACCESS_KEY_ID=... 的行，或 {"accessKeyID": "...", "secretAccessKey": "..."}。',
 };
 const CHOOSE = {
-  en: 'Keep only one key in the file, or select a profile with AWS_PROFILE.',
+  en: 'Keep only one access key in the file, or select a profile with AWS_PROFILE.',
   zh: '请只在文件中保留一个密钥，或用 AWS_PROFILE 指定其 profile。',
 };
 const USE_PROFILE = {
@@ -61,7 +61,11 @@ async function parseFile(path: string, content: string, profile: string): Promis
   }
   const values = chooseRecord(path, records, profile);
   if ('roleARN' in values && !('tokenPath' in values)) {
-    throw unusable(path, { en: 'names a role to assume', zh: '指定了需要扮演的角色' }, USE_PROFILE);
+    throw unusable(
+      path,
+      { en: 'names a role to assume instead of an access key', zh: '指定了需要扮演的角色' },
+      USE_PROFILE,
+    );
   }
   return values;
 }
@@ -105,7 +109,7 @@ function valuesOf(path: string, { fields }: KeyRecord): CredentialValues {
       throw unusable(
         path,
         { en: `has two values for ${name}`, zh: `中的 ${name} 有两个值` },
-        { en: 'Keep one of them.', zh: '请只保留一个。' },
+        { en: 'Keep only one of the two values.', zh: '请只保留一个。' },
       );
     }
     if (value) {
