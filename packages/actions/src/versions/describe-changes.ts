@@ -33,7 +33,7 @@ export function describeChanges({ changes, whole, newest }: ForeignChanges): Des
   const asOf = timeOf(newest ?? whole);
   return {
     what: {
-      en: `someone other than etcd-ops ${done.en}, starting with ${first.key}. ${when.en}${later.en}`,
+      en: `someone other than etcd-ops ${done.en}, beginning with ${first.key}. ${when.en}${later.en}`,
       zh: `etcd-ops 之外的程序${done.zh}，最早的是 ${first.key}。${when.zh}${later.zh}`,
     },
     remedy: {
@@ -50,13 +50,13 @@ function lastWhole(state: PastState): LocalizedText {
   const time = timeOf(state);
   if (state.head === undefined) {
     return {
-      en: `The first deletion or replacement came after ${time}, but no full snapshot from that time is left in the bucket`,
+      en: `The first change came after ${time}, but no full snapshot from that time is left in the bucket`,
       zh: `最早的改动发生在 ${time} 之后，但当时的全量备份已不存在`,
     };
   }
   const revision = formatCount(state.head.revision);
   return {
-    en: `The repository was last intact at ${time}, with backups up to revision ${revision}`,
+    en: `The repository was last intact at ${time}, up to revision ${revision}`,
     zh: `仓库最后一次完整是在 ${time}，可恢复到 revision ${revision}`,
   };
 }

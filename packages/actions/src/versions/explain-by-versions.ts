@@ -54,7 +54,10 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const isBeforeChanges = (store.asOfMs ?? Infinity) <= Date.parse(asOf);
   if (store.asOfMs === Date.parse(asOf) || (isBeforeChanges && error.code !== 'NO_BACKUP')) return error;
   return withMore(error, {
-    what: { en: `The bucket keeps old object versions: ${what.en}`, zh: `该 bucket 保留有版本：${what.zh}` },
+    what: {
+      en: `The bucket keeps old object versions, which show that ${what.en}`,
+      zh: `该 bucket 的历史版本显示，${what.zh}`,
+    },
     remedy,
     facts: { versions: 'changed', storeAsOf: asOf },
   });

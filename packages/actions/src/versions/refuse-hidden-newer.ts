@@ -35,14 +35,21 @@ export async function refuseHiddenNewer(
   throw refusal(plan, found);
 }
 
-const UNREAD = {
-  what: { en: 'those versions cannot be read', zh: '无法读取这些版本' },
-  remedy: ALLOW_VERSIONS,
+const UNREADABLE_VERSIONS = {
+  en: 'The bucket keeps the deleted backups as old object versions, but those versions cannot be read',
+  zh: '该 bucket 以历史版本的形式保留着已删除的备份，但无法读取这些版本',
 };
 
 function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewer, { kind: 'hidden' }>): EtcdOpsError {
   const described = hidden.changes && describeChanges(hidden.changes);
-  const { what, remedy } = described ?? UNREAD;
+  const remedy = described?.remedy ?? ALLOW_VERSIONS;
+  const versions =
+    described === undefined
+      ? UNREADABLE_VERSIONS
+      : {
+          en: `The bucket keeps old object versions, which show that ${described.what.en}`,
+          zh: `该 bucket 的历史版本显示，${described.what.zh}`,
+        };
   const laterTimeline = hidden.timeline === timeline ? undefined : hidden.timeline;
   const reach = {
     en: `revision ${hidden.revision}${laterTimeline === undefined ? '' : ` of timeline ${laterTimeline}`}`,
@@ -50,8 +57,8 @@ function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewe
   };
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: {
-      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. The bucket keeps old object versions: ${what.en}`,
-      zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。该 bucket 保留有版本：${what.zh}`,
+      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. ${versions.en}`,
+      zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。${versions.zh}`,
     },
     remedy: (say) => ({
       en: `${remedy.en} To accept the older state without the deleted backups, give ${say.option('allow-older')} to \`restore\` or \`ensure\`.`,
