@@ -80,7 +80,7 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
   if (url.username !== '' || url.password !== '') {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: 'An etcd endpoint must not contain a password; use the auth settings instead',
+        en: 'An etcd endpoint must not contain a password; give the user and the password in their own settings instead',
         zh: 'etcd 的 endpoint 中不能带密码；请使用认证设置',
       },
     });

@@ -74,7 +74,7 @@ export async function checkRights(member: EtcdMember, options: CallOptions = {})
     } catch (error) {
       if (!isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
       const { message, remedy } = error;
-      const sentence = `The ${credential} credential cannot make the call ${calls.join(', ')}, so ${purpose}: ${message}`;
+      const sentence = `The etcd credentials for ${credential} are not allowed to call ${calls.join(', ')}, so ${purpose}: ${message}`;
       missing.push({
         credential,
         calls,

@@ -50,7 +50,7 @@ export async function* snapshotStream(
     if (outcome!.code === status.OK) {
       if (isWhole) return;
       throw new EtcdOpsError('SNAPSHOT_INCOMPLETE', {
-        message: `The snapshot of ${connection.endpoint} ended after ${receivedBytes} bytes without its hash`,
+        message: `The snapshot of ${connection.endpoint} ended after ${receivedBytes} bytes, without the hash that etcd sends last`,
       });
     }
     if (hasBegun) throw connection.failure(SNAPSHOT_METHOD, outcome!, signal);

@@ -22,7 +22,7 @@ export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let tries = 0; ports.length < count; tries++) {
     if (tries > LAST_PORT - FIRST_PORT) {
-      throw new Error(`There are no ${count} free ports from ${FIRST_PORT} to ${LAST_PORT}`);
+      throw new Error(`Could not find ${count} free ports from ${FIRST_PORT} to ${LAST_PORT}`);
     }
     const port = next;
     next = port === LAST_PORT ? FIRST_PORT : port + 1;

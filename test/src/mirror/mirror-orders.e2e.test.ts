@@ -87,7 +87,7 @@ describe('orders for a mirror', skipFor(reason), () => {
     await runOnce('cron');
     const tooFar = await runCli(mirrorOf('cron', 'promote', '99999', '--from-repository'), CHINESE);
     expect(tooFar.stderr).toContain('`etcd-ops mirror resume` 可撤回该请求');
-    expect(tooFar.stderr).toContain('set to be promoted at revision 99999');
+    expect(tooFar.stderr).toContain('set to be promoted (to stop mirroring) at revision 99999');
     expect(await statusAfter('cron', 'status')).toMatchObject({ promoteAt: 99_999 });
     expect(await statusAfter('cron', 'resume')).not.toHaveProperty('promoteAt');
     await write('put', 'cron/b', '1');

@@ -218,7 +218,7 @@ users:
     [
       'an unknown user',
       (text) => text.replace('user: u', 'user: v'),
-      'names the user "v", which is not among its users',
+      'names the user "v", which is not among the users of the file',
     ],
     ['no current context', (text) => text.replace('current-context: a', ''), 'it has no current-context'],
   ])('a file with %s is refused with the cause, and without its secrets', async ([, spoil, cause]) => {

@@ -43,7 +43,7 @@ export function mayNeedRoot(call: string): boolean {
 export function rightNeeded(call: string): string {
   if (MAINTENANCE_CALLS.has(call)) return 'the role root';
   if (call === 'Txn') return 'read and write permission on these keys';
-  if (ONCE_ROOT_CALLS.has(call)) return 'a login (on etcd 3.4.42, 3.5.28 and 3.6.9, also the role root)';
+  if (ONCE_ROOT_CALLS.has(call)) return 'a login (on etcd 3.4.42, 3.5.28 and 3.6.9, it also needs the role root)';
   return OPEN_CALLS.has(call) ? 'a login' : 'read permission on the whole key space';
 }
 

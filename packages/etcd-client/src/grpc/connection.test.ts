@@ -56,7 +56,7 @@ test('without a maintenance credential the refusal names the versions that requi
   await using etcd = await strictEtcd();
   using connection = new EtcdConnection(etcd.endpoint, { endpoints: [etcd.endpoint], auth: READER });
   await expect(connection.unary(MEMBER_LIST, Buffer.alloc(0))).rejects.toThrow(
-    'the user reader is missing a permission: it needs a login (on etcd 3.4.42, 3.5.28 and 3.6.9, also the role root)',
+    'the user reader is missing a permission: it needs a login (on etcd 3.4.42, 3.5.28 and 3.6.9, it also needs the role root)',
   );
 });
 

@@ -120,7 +120,7 @@ export class SecureChannel implements Disposable {
     return new EtcdOpsError('ETCD_UNREACHABLE', {
       message:
         `${this.#options.address.endpoint}: the server closed the connection at the beginning of the TLS handshake; ` +
-        'it is stopping, or it does not speak TLS on this port (in that case, use http://)',
+        'the server is shutting down, or it does not speak TLS on this port (in that case, use http://)',
       cause,
     });
   }

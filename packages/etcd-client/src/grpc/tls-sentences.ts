@@ -5,19 +5,19 @@ import type { EtcdTlsAccess } from '../access.ts';
 type Explain = (tls: EtcdTlsAccess) => string;
 
 const ownCertificate = ({ certFile }: EtcdTlsAccess): string =>
-  certFile === undefined ? 'no client certificate is given' : `the client certificate ${certFile}`;
+  certFile === undefined ? 'the client certificate (none is given)' : `the client certificate ${certFile}`;
 
 const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   [
     /alert (certificate required|number 116)|ALERT_CERTIFICATE_REQUIRED/i,
-    () => 'the server asks for a client certificate, and none that it accepts was sent',
+    () => 'the server asks for a client certificate, but no certificate that it accepts was sent',
   ],
   [
     /alert bad certificate|ALERT_BAD_CERTIFICATE/i,
     (tls) =>
       tls.certFile === undefined
         ? 'the server asks for a client certificate, and none is given'
-        : `the server refuses ${ownCertificate(tls)}: it is not signed by a CA that the server trusts, has expired, or is not valid for client authentication`,
+        : `the server refuses ${ownCertificate(tls)}: the certificate is not signed by a CA that the server trusts, has expired, or is not valid for client authentication`,
   ],
   [/alert unknown ca|ALERT_UNKNOWN_CA/i, (tls) => `the server does not know the CA that signed ${ownCertificate(tls)}`],
   [

@@ -159,7 +159,7 @@ function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Bu
   if (result.success) return result.data;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The key ${key.toString()} at the target is not in a format that this version of etcd-ops can read`,
+      en: `The mirror keeps its own records in the key ${key.toString()} of the target cluster, but that key is not in a format that this version of etcd-ops can read`,
       zh: `本版本的 etcd-ops 无法识别目标中 key ${key.toString()} 的格式`,
     },
     remedy: {

@@ -40,7 +40,7 @@ export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }:
 /** Builds the error for a one-time run of a mirror, when the backups end before the revision at which the mirror was told to stop. */
 export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `The mirror is set to be promoted at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, but the backups do not reach that state`,
+    message: `The mirror is set to be promoted (to stop mirroring) at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, but the backups do not reach that state`,
     facts: { ofMirror: 'end-not-stored' },
     remedy:
       'Run the mirror again after the next backup, promote it at another revision, or cancel the promotion with `etcd-ops mirror resume`.',

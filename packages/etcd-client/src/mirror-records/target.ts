@@ -240,7 +240,7 @@ export class MirrorTarget {
 export function tooLarge({ key, value }: KeyWrite): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
-      en: `The target refuses the value of ${keyText(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
+      en: `The target refuses the value of ${keyText(key)}: ${value?.length ?? 0} bytes are more than the --max-request-bytes of the target etcd allows`,
       zh: `目标拒绝了 ${keyText(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
     },
     remedy: {

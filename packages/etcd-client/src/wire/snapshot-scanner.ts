@@ -98,7 +98,7 @@ export class SnapshotScanner {
   #messageBegin(length: number): void {
     if (length > this.#messageBytesMax) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {
-        message: `A message of ${length} bytes is larger than the ${this.#messageBytesMax} that are accepted`,
+        message: `A message of ${length} bytes is larger than the limit of ${this.#messageBytesMax} bytes`,
       });
     }
     this.#messageLeft = length;

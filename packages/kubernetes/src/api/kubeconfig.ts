@@ -109,7 +109,7 @@ export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined
       return checked(file, schema, list[index]?.[kind] ?? {}, [`${kind}s`, index, kind]);
     }
     throw invalidKubeconfig(file, {
-      en: `the context "${name}" names the ${kind} "${named}", which is not among its ${kind}s`,
+      en: `the context "${name}" names the ${kind} "${named}", which is not among the ${kind}s of the file`,
       zh: `context "${name}" 指定的 ${kind} "${named}" 不在 ${kind}s 中`,
     });
   };
@@ -157,7 +157,7 @@ function noContext(
       ? { en: 'it has no current-context', zh: '其中没有 current-context' }
       : { en: `it has no context "${name}"`, zh: `其中没有 context "${name}"` },
     {
-      en: `Choose a context with --context. The file has: ${known.join(', ')}.`,
+      en: `Choose a context with --context. The file has these contexts: ${known.join(', ')}.`,
       zh: `请用 --context 选择；现有：${known.join('、')}。`,
     },
   );

@@ -90,7 +90,7 @@ export class StoredObjects {
           : file === undefined
             ? { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' }
             : {
-                en: `no key of ${file} decrypts it, so pass the encryption configuration file that was in use at that time with --encryption-config`,
+                en: `no key of ${file} decrypts it. With --encryption-config, pass the encryption configuration file that was in use at the time of the backup`,
                 zh: `${file} 中没有能解密它的密钥，请用 --encryption-config 提供当时的文件`,
               };
     return {
