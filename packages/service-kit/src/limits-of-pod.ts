@@ -33,5 +33,5 @@ export function limitsOfPod(
 }
 
 function raise(value: string): LocalizedText {
-  return { en: `Increase the chart's value ${value}.`, zh: `请调大 chart 的 ${value}。` };
+  return { en: `Increase the Helm chart's value ${value}.`, zh: `请调大 chart 的 ${value}。` };
 }

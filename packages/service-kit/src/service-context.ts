@@ -169,7 +169,7 @@ export function createContextMetrics(metrics: Metrics) {
   return {
     connected: metrics.gauge({
       name: 'nats_connected',
-      help: '1 while the process is connected to NATS, by account. Both accounts may use the same connection.',
+      help: 'The value is 1 while the process is connected to NATS, for each NATS account. Both accounts may use the same connection.',
       labels: { account: ['core', 'ops'] },
     }),
     unreadable: metrics.gauge({

@@ -31,15 +31,15 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
   'backing-up': ({ clusters, endpoints, httpPort }) => {
     const [what, port] = [shortList(endpoints ?? clusters), String(httpPort)];
     return {
-      en: `Backing up ${what}, with metrics on port ${port}. \`etcd-ops status\` shows the state, and Ctrl-C stops.`,
+      en: `Backing up ${what}, with metrics on port ${port}. \`etcd-ops status\` shows the state of the backups, and Ctrl-C stops the daemon.`,
       zh: `正在备份 ${what}，指标端口为 ${port}。\`etcd-ops status\` 可查看状态，Ctrl-C 停止。`,
     };
   },
-  'cluster-added': () => ({ en: 'Added to this daemon.', zh: '已加入本守护进程。' }),
+  'cluster-added': () => ({ en: 'The cluster was added to this daemon.', zh: '已加入本守护进程。' }),
   'default-storage': ({ fullsBytes }) => {
     const size = typeof fullsBytes === 'number' ? formatBytes(fullsBytes) : undefined;
     return {
-      en: `The defaults keep 240 uncompressed full snapshots${size === undefined ? '' : `, at least ${size}`}. --preset recommended stores far less.`,
+      en: `The defaults keep 240 uncompressed full snapshots${size === undefined ? '' : `, which take at least ${size}`}. \`--preset recommended\` stores far less.`,
       zh: `默认设置会保留 240 个未压缩的全量备份${size === undefined ? '' : `，至少占用 ${size}`}。--preset recommended 占用的空间少得多。`,
     };
   },
@@ -52,7 +52,7 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
     zh: `已保存 revision ${String(revision)} 的全量备份，${formatBytes(Number(bytes))}。`,
   }),
   'draining-last-delta': () => ({
-    en: 'Stopping after the last changes are stored. A second Ctrl-C stops at once.',
+    en: 'Stopping after the last changes are stored. A second Ctrl-C stops the daemon at once.',
     zh: '保存最后的变更后停止。再按一次 Ctrl-C 可立即停止。',
   }),
   'last-delta-stored': () => ({ en: 'The last changes are stored.', zh: '最后的变更已保存。' }),

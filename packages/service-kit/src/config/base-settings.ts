@@ -13,7 +13,7 @@ const SIGN_IN =
 const SIGN_IN_OPS =
   'Credentials for the NATS account named OPS, which carries requests from users. The same kinds of credentials are accepted as for the main NATS account.';
 const POD_LIMITS =
-  "In a pod, the `sizeLimit` of the spool volume and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these disk limits. It then also rejects work that would exceed the memory limit of its container.";
+  "In a pod, the `sizeLimit` of the volume for temporary files (the spool) and the container's `ephemeral-storage` limit, such as 64Gi. If either is set, the service rejects work that would exceed these disk limits. It then also rejects work that would exceed the memory limit of its container.";
 const CERTIFICATES =
   'PEM files for TLS connections to NATS: the CA of the servers, the client certificate, and its private key.';
 
@@ -38,7 +38,7 @@ export const baseSettings = z.object({
     .string()
     .optional()
     .describe(
-      'The address of the NATS server for the account named OPS. That account carries requests from users. If none of the settings for the OPS account is given, those requests use the main NATS account.',
+      'The address of the NATS server for the NATS account named OPS. That account carries requests from users. If none of the settings for the OPS account is given, those requests use the main NATS account.',
     ),
   natsOpsTokenFile: z.string().optional().describe(SIGN_IN_OPS),
   natsOpsUser: z.string().optional().describe(SIGN_IN_OPS),
@@ -56,7 +56,7 @@ export const baseSettings = z.object({
     .enum(METRICS_COMPAT)
     .default('off')
     .describe(
-      "Serves the metrics a second time, under the metric names of the Go version of etcd-ops (`seed`), or of gardener's etcd-backup-restore (`gardener`).",
+      "Also serves the metrics under the names that another tool uses: the names of the Go version of etcd-ops (`seed`), or those of gardener's etcd-backup-restore (`gardener`).",
     ),
   logLevel: z.enum(LOG_LEVELS).default('info').describe('The lowest level that is logged.'),
   logFormat: z

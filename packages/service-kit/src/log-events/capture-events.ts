@@ -10,12 +10,12 @@ export const CAPTURE_EVENTS = {
   'stepped-down': [
     'warn',
     'The majority cannot be reached from here; leaving the backups to another daemon',
-    'A daemon that runs with `--standby` takes over the backups, if its host runs one of the etcd members in the majority.',
+    'A daemon that runs with `--standby` takes over the backups, if its host runs one of the etcd members that still have a quorum.',
   ],
   'history-begun': [
     'info',
     'A new history begins',
-    'The field `cause` gives the reason. The cause `first` means the first backup. The causes `gap`, `fork` (a diverged history) and `resume` are logged as warnings.',
+    'The field `cause` says why a new backup history begins. The cause `first` means that this is the first backup of the cluster. The causes `gap`, `fork` (a diverged history) and `resume` are logged as warnings.',
   ],
   'capture-resumed': ['info', 'Capture resumed'],
   'capture-resumed-unproven': ['info', 'Capture resumed; its last revision could not be compared'],
@@ -29,7 +29,7 @@ export const CAPTURE_EVENTS = {
   'capture-gap': [
     'warn',
     'Revisions were compacted before they were captured: a gap',
-    'The revisions in the gap cannot be restored. `etcd-ops list` shows the gap.',
+    'etcd compacted these revisions before etcd-ops could capture them, so they cannot be restored. `etcd-ops list` shows the gap.',
   ],
   'capture-forked': [
     'warn',
@@ -45,7 +45,7 @@ export const CAPTURE_EVENTS = {
   'repository-gone': [
     'error',
     'The repository is gone',
-    "The repository's directory no longer contains a full snapshot, for example because its disk is not mounted. Nothing is uploaded until the repository is back.",
+    "The repository's directory no longer contains a full snapshot, for example because its disk is not mounted. Nothing is uploaded until the directory contains the backups again.",
     'the-backups-are-gone',
   ],
   'repository-back': ['info', 'The repository is back'],
@@ -77,7 +77,7 @@ export const CAPTURE_EVENTS = {
   'watch-compacted': [
     'warn',
     'A compaction overtook the backlog; restarting capture',
-    'etcd compacted revisions that the watch had not delivered yet. When the watcher reconnects, it determines how many changes were lost.',
+    'etcd compacted revisions that the watch had not delivered yet. When the watcher service reconnects, it determines how many changes were lost.',
   ],
   'watch-broken': [
     'warn',
@@ -105,7 +105,7 @@ export const CAPTURE_EVENTS = {
   'owner-not-renewed': [
     'warn',
     'Could not renew the ownership; capture continues',
-    'If another watcher also starts capturing this cluster, the event stream accepts the changes from only one of the two watchers.',
+    'If another instance of the watcher service also starts capturing this cluster, NATS accepts the changes from only one of the two instances.',
   ],
   'owners-unseen': ['debug', 'Could not create the owner key'],
   'watchers-reopened': ['debug', 'Reopening the watch on the other watchers'],
@@ -136,12 +136,12 @@ export const CAPTURE_EVENTS = {
   'leases-left': [
     'warn',
     'Capture ended before the TTLs of all leases were known',
-    'The TTLs are requested again when capture restarts. The field `asked` gives a revision. Until the restart, the lease TTL may be unknown for keys that were written after that revision. For those leases, a restore uses the value of `--lease-unknown-ttl`.',
+    'The TTLs are requested again when capture restarts. Until then, the lease TTL may be unknown for keys that were written after the revision in the field `asked`. For those leases, a restore uses the value of `--lease-unknown-ttl`.',
   ],
   'leases-unseen': ['warn', 'A request for lease TTLs failed', 'The TTLs are requested again, or remain unknown.'],
   'capture-without-store': [
     'warn',
     'The store does not answer; capture continues into NATS',
-    'Changes that cannot be uploaded are kept in NATS, up to the size limit `eventBytesMax`. When the store is reachable again, the watcher restarts its capture one time.',
+    'Changes that cannot be uploaded are kept in NATS, up to the size limit `eventBytesMax`. When the store is reachable again, the watcher service restarts its capture once.',
   ],
 } as const satisfies LogEvents;

@@ -45,7 +45,7 @@ export const MAINTENANCE_EVENTS = {
   'merge-failed': [
     'warn',
     'Could not merge the deltas of a window',
-    'The small deltas of this time window are kept. For a while, etcd-ops does not try to merge them again.',
+    'The small deltas (incremental backups) of this time window stay unmerged. For a while, etcd-ops does not try to merge them again.',
   ],
   'proof-not-rehearsed': [
     'warn',
@@ -61,7 +61,7 @@ export const MAINTENANCE_EVENTS = {
   'verify-failed': [
     'error',
     'VERIFY: the backups have a problem',
-    'The log line describes the problem, and so does `etcd-ops verify`.',
+    'The log line describes the problem with the backups. `etcd-ops verify` also reports it.',
     'what-proof-means',
   ],
   'verify-noted': ['debug', 'Note about the backups'],
@@ -96,10 +96,14 @@ export const MAINTENANCE_EVENTS = {
   'partial-restore-left': [
     'warn',
     'Could not remove a partial restore',
-    'The removal is retried. If it keeps failing, remove the directory in `path` yourself.',
+    'The removal is retried. If it keeps failing, remove the directory that the field `path` names yourself.',
   ],
   'expired-restore-removed': ['info', 'Removed an expired restore'],
-  'expired-restore-left': ['warn', 'Could not remove an expired restore', 'Remove the directory in `path` yourself.'],
+  'expired-restore-left': [
+    'warn',
+    'Could not remove an expired restore',
+    'Remove the directory that the field `path` names yourself.',
+  ],
   'pin-created': ['info', 'A restore point was pinned'],
   'pin-released': ['info', 'A pin was released'],
   undeleted: ['info', 'Deleted keys were written back'],

@@ -8,7 +8,7 @@ export const MIRROR_EVENTS = {
   'mirror-copy-compacted': [
     'warn',
     'The source compacted the revision that the mirror copies; it copies a newer one',
-    'The mirror exits after five attempts at the copy have failed in this way. Compact the source less often, or copy from a backup.',
+    'The mirror exits if a compaction of the source cluster interrupts the copy five times. Compact the source less often, or copy from a backup.',
   ],
   'mirror-replayed': ['info', 'The mirror replayed changes from backups'],
   'mirror-waits': ['info', 'The mirror waits for backups of its source'],
@@ -38,7 +38,7 @@ export const MIRROR_EVENTS = {
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'The target has received changes that the mirror had skipped earlier. This happens when the whole key range is repaired, or when the backups do not contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
+    'The target cluster has received changes that the mirror had skipped earlier. This happens when the whole key range is repaired, or when the backups do not contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
   ],
   'mirror-leases-lost': [
     'warn',
@@ -68,7 +68,7 @@ export const MIRROR_EVENTS = {
   'mirror-target-failed': [
     'warn',
     'The target of the mirror does not answer; retrying',
-    'Nothing is lost: the mirror continues from its checkpoint.',
+    'Nothing is lost: the mirror continues from the last revision that it wrote to the target cluster.',
   ],
   'mirror-source-failed': [
     'warn',

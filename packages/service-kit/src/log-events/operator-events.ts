@@ -39,6 +39,6 @@ export const OPERATOR_EVENTS = {
   'operator-fleet-silent': [
     'warn',
     'The restorers do not report the state of the fleet',
-    'The Ready condition of every EtcdBackup is Unknown until the restorers report again.',
+    'The Ready condition of every EtcdBackup is Unknown until the restorer services report the state of the backups again.',
   ],
 } as const satisfies LogEvents;

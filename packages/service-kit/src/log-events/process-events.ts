@@ -79,7 +79,7 @@ export const PROCESS_EVENTS = {
   'secret-unreadable': [
     'warn',
     'Could not read a Secret again',
-    'If `isKept` is true, the API server is unreachable or the new values are unusable, and the previous values stay in use. Otherwise, the Secret or the permission to read it was removed.',
+    'If `isKept` is true, the API server is unreachable or the new values are unusable, and the previous values stay in use. If `isKept` is false, the Secret or the permission to read it was removed.',
   ],
   'cluster-added': ['info', 'Cluster added'],
   'cluster-changed': ['info', 'Cluster changed'],
@@ -165,7 +165,7 @@ export const PROCESS_EVENTS = {
   'awaiting-previous-writer': [
     'info',
     'Waiting to see whether the previous writer has ended',
-    'After a crash, the daemon cannot tell whether this host has restarted or is a clone of a running host. A running daemon regularly renews a record in the store, so this daemon waits until one renewal has been missed. Changes are still captured in the meantime.',
+    'After a crash, the daemon cannot tell whether this host has restarted or is a clone of a running host. A running daemon regularly renews a record in the store. This daemon waits until that record has missed one renewal, which shows that the earlier daemon has stopped. Changes are still captured in the meantime.',
   ],
   'state-outdated': [
     'warn',
@@ -180,7 +180,7 @@ export const PROCESS_EVENTS = {
   'stepping-down': [
     'warn',
     'Another daemon backs up this cluster, too; this one stops and stands by',
-    'Both daemons started at the same time, or this daemon lost access to the store. The daemon that has been writing backups for longer stays active.',
+    'Both daemons started at the same time, or this daemon lost access to the store. The daemon that has been writing backups for longer stays active, and the other becomes a standby.',
   ],
   'uploads-held': [
     'warn',
@@ -195,12 +195,12 @@ export const PROCESS_EVENTS = {
   'backlog-failed': [
     'warn',
     'Could not store the changes that wait here',
-    "The upload of this host's backlog failed. The daemon keeps retrying.",
+    'The changes that this host had captured earlier (its backlog) could not be uploaded. The daemon keeps retrying.',
   ],
   'backlog-contradicts': [
     'warn',
     'Set aside captured changes that were not found in the backups',
-    'The changes are kept in the directory that the field `path` names. Usually etcd was restored, or this host was cloned or reverted. If the line has an `error`, the changes could not be compared with the backups.',
+    'The changes are kept in the directory that the field `path` names. The usual cause is that etcd was restored, or that this host was cloned or reverted. If the line has an `error`, the changes could not be compared with the backups.',
     'changes-that-are-set-aside',
   ],
   yielding: [
@@ -217,7 +217,7 @@ export const PROCESS_EVENTS = {
   'daemon-restarted': [
     'warn',
     'The daemon lost its NATS server and is restarting',
-    'The server exited or rejected writes, or the state directory was removed. Capture resumes after the restart.',
+    'The NATS server exited or rejected writes, or the state directory was removed. Capture resumes after the restart.',
   ],
   'waiting-changes-dropped': [
     'error',
@@ -236,7 +236,7 @@ export const PROCESS_EVENTS = {
   'last-delta-failed': [
     'warn',
     'Could not create the last delta; its events stay in the stream',
-    'The delta is uploaded when the daemon next starts.',
+    'The remaining changes are uploaded when the daemon next starts.',
   ],
   'delta-before-full-failed': [
     'warn',
@@ -271,7 +271,7 @@ export const PROCESS_EVENTS = {
   'console-certificate-refused': [
     'warn',
     'Could not use the renewed certificate of the console; the old one stays in use',
-    'Correct the files that the error names before the old certificate expires.',
+    'The error names the faulty certificate or key file. Correct that file before the old certificate expires.',
   ],
   'console-waits': [
     'warn',
@@ -288,6 +288,6 @@ export const PROCESS_EVENTS = {
   'restart-needed': [
     'warn',
     'Changed settings need a restart to take effect',
-    '`up` reloads only `clusters` and `defaults` from its file while it runs.',
+    'While `etcd-ops up` runs, it reloads only the settings `clusters` and `defaults` from its configuration file.',
   ],
 } as const satisfies LogEvents;

@@ -10,7 +10,7 @@ export const STORE_EVENTS = {
   'keys-lost': [
     'error',
     'KEYS LOST: most keys of the cluster are gone',
-    'The fields `before` and `keys` give the key counts of two consecutive full snapshots.',
+    'The field `before` is the number of keys in the previous full snapshot, and `keys` is the number in the new one.',
     'most-keys-are-gone',
   ],
   'deletion-alarm': [
@@ -22,7 +22,7 @@ export const STORE_EVENTS = {
   'deletion-unpinned': [
     'warn',
     'Could not pin the state before a deletion',
-    'The alarm is still raised. The state before the deletion has no special protection (pin), so it is kept only as long as the retention policy allows.',
+    'The deletion alarm is raised anyway. The state before the deletion has no special protection (pin), so it is kept only as long as the retention policy allows.',
   ],
   'deletions-unseen': [
     'warn',
@@ -38,7 +38,7 @@ export const STORE_EVENTS = {
   'summary-unstored': [
     'warn',
     'Could not store a summary of deletions',
-    'Without the summary, `etcd-ops deleted` finds the deletions by reading the deltas.',
+    'Without the summary, `etcd-ops deleted` still finds the deletions by reading the deltas.',
   ],
   'objects-lost': [
     'warn',
@@ -69,7 +69,7 @@ export const STORE_EVENTS = {
   'configuration-not-kept': [
     'warn',
     'Could not store the configuration of the cluster beside its backups',
-    'The store keeps an outdated configuration until the next full snapshot. If you run `fleet rebuild` before then, it uses that outdated configuration.',
+    'The store keeps an outdated copy of the cluster configuration until the next full snapshot. If you run `fleet rebuild` before then, it uses that outdated configuration.',
   ],
   'settings-weakened': [
     'warn',
@@ -126,6 +126,6 @@ export const STORE_EVENTS = {
   'stream-kept': [
     'warn',
     'The event stream of a removed cluster stays',
-    'The final changes of the removed cluster could not be uploaded, or NATS is still configured with the permissions for etcd-ops 0.4. `apply` releases the storage that the stream reserves.',
+    'The final changes of the removed cluster could not be uploaded, or NATS is still configured with the permissions for etcd-ops 0.4. `etcd-ops apply` releases the NATS storage that is still reserved for the removed cluster.',
   ],
 } as const satisfies LogEvents;

@@ -37,7 +37,7 @@ export const TASK_EVENTS = {
   'task-handed-over': [
     'warn',
     'Task left to another instance after a local failure',
-    'The task fails only after every instance of the service has tried it.',
+    'Another instance of the service tries the task next. The task fails only after every instance has tried it.',
   ],
   'machine-unable': [
     'warn',
@@ -56,7 +56,7 @@ export const TASK_EVENTS = {
   'tasks-unreadable': [
     'error',
     'The task queue holds unreadable messages',
-    'Messages can become unreadable when a standalone NATS server loses power. An operator has to purge the queue.',
+    'Messages can become unreadable when a standalone NATS server loses power. You have to purge the task queue yourself.',
     'backups-stand-still',
   ],
   'task-dispatch-failed': [
@@ -128,7 +128,7 @@ export const TASK_EVENTS = {
   'notify-url-ambiguous': [
     'warn',
     'A receiver cannot be called until its file is corrected',
-    'Put exactly one URL in the file. The file is read again for each notification.',
+    'Put exactly one URL in the file that holds the address of the notification receiver. The file is read again for each notification.',
     'delivery',
   ],
   'notify-url-joined': [

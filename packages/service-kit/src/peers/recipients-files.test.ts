@@ -21,7 +21,7 @@ test('only a missing file and an older one with other keys are refused', async (
   const peers = [{ machine: 'one', recipients: files.versions }];
 
   write(other, 1_000);
-  await expect(files.check(spec, peers)).rejects.toThrow('different keys than the newer file on one');
+  await expect(files.check(spec, peers)).rejects.toThrow('different public keys than the newer recipients file on one');
   expect(files.isOutdated(spec, peers)).toBe(true);
   for (const [keys, atSeconds] of [
     [current, 1_000],

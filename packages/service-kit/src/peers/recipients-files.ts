@@ -37,7 +37,7 @@ export class RecipientsFiles {
     if (newer === undefined) return;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: `The recipients file ${path} contains different keys than the newer file on ${newer.machine}`,
+        en: `The recipients file ${path} contains different public keys than the newer recipients file on ${newer.machine}`,
         zh: `接收者文件 ${path} 中的公钥与 ${newer.machine} 上较新的文件不同`,
       },
       facts: { localFile: 'keys' },

@@ -13,7 +13,8 @@ export interface Schedule {
 export function periodSchedule(period: number | (() => number)): Schedule {
   const periodMs = (): number => {
     const ms = typeof period === 'number' ? period : period();
-    if (!Number.isInteger(ms) || ms < 1) throw new RangeError(`A period of ${ms} ms`);
+    if (!Number.isInteger(ms) || ms < 1)
+      throw new RangeError(`A period must be a positive whole number of milliseconds, not ${ms}`);
     return ms;
   };
   periodMs();

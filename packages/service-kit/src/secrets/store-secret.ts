@@ -86,7 +86,7 @@ function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {
-      en: 'Put an access key for the store into the Secret. A Secret cannot supply a token or a cloud role. To use either, assign it to the etcd-ops pods as their cloud identity.',
+      en: 'Put an access key for the store into the Secret. A Secret cannot supply a token or a cloud role. To use a token or a role, assign it to the etcd-ops pods as their cloud identity.',
       zh: '请把存储的访问凭证放入该 Secret。token 和角色只能作为 Pod 自身的身份使用。',
     },
   });

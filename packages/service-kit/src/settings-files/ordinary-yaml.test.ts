@@ -33,7 +33,7 @@ test('valid YAML stays unchanged', () => {
 });
 
 test('names the most likely wrong character', () => {
-  expect(likelyMistake('a: { b: 1，c: 2 }')?.en).toBe('the full-width ， is used where YAML needs ,');
+  expect(likelyMistake('a: { b: 1，c: 2 }')?.en).toBe('the full-width character ， is used where YAML needs ,');
   expect(likelyMistake('  name:prod')?.en).toBe('a space is missing after the colon of name');
   expect(likelyMistake('name: "，"')).toBeUndefined();
   expect(likelyMistake('http://a')).toBeUndefined();

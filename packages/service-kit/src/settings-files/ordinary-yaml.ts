@@ -52,7 +52,7 @@ export function likelyMistake(line: string): { en: string; zh: string } | undefi
   if (sign !== undefined) {
     const plain = FULL_WIDTH[sign]!;
     return {
-      en: `the full-width ${sign} is used where YAML needs ${plain}`,
+      en: `the full-width character ${sign} is used where YAML needs ${plain}`,
       zh: `此处应写半角 ${plain}，而不是全角 ${sign}`,
     };
   }

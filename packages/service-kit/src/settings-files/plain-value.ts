@@ -44,7 +44,7 @@ function sizeOf(node: unknown, anchors: Map<string, number | undefined>): number
   if (isAlias(node)) {
     if (!anchors.has(node.source)) {
       throw new NoPlainValue({
-        en: `*${node.source} has no anchor before it`,
+        en: `the YAML alias *${node.source} has no anchor before it`,
         zh: `*${node.source} 之前没有对应的锚点`,
       });
     }
