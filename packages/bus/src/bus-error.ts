@@ -90,7 +90,7 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     const remedy =
       code === API_ERROR.noPeers
         ? {
-            en: 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, restart the node that `nats server report jetstream` does not list.',
+            en: 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, run `nats server report jetstream`, and restart the node that is missing from its list.',
             zh: 'NATS 集群中已连接的节点少于该 stream 的副本数。若所有节点都在运行，请重启 `nats server report jetstream` 未列出的那个节点。',
           }
         : undefined;

@@ -12,7 +12,7 @@ export async function leaderInfo(bus: Bus, stream: string, subjects?: string): P
     (one) => !isOfFollower(one),
     { everyMs: ASK_AGAIN_MS, timeoutMs: stretched(bus.requestTimeoutMs) },
   );
-  if (isOfFollower(info)) throw new Error('its leader did not answer');
+  if (isOfFollower(info)) throw new Error('the leader of the stream did not answer');
   return info;
 }
 

@@ -334,9 +334,9 @@ function assertEssentials(wanted: Config, echoed: StreamConfig): void {
 }
 
 function differs(wanted: Config, field: keyof StreamConfig, found: unknown): EtcdOpsError {
-  const values = `${field} is ${JSON.stringify(found)} and must be ${JSON.stringify(wanted[field])}`;
+  const values = `${field} is ${JSON.stringify(found)}, but must be ${JSON.stringify(wanted[field])}`;
   return new EtcdOpsError('BUS_FAILED', {
-    message: `The stream ${wanted.name} has settings that etcd-ops cannot use: ${values}`,
+    message: `The NATS stream ${wanted.name} has settings that etcd-ops cannot use: ${values}`,
     remedy: {
       en: 'Remove the stream, or run nats-server 2.9 or newer.',
       zh: '请删除该 stream，或使用 nats-server 2.9 或更新版本。',

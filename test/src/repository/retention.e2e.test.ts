@@ -132,7 +132,7 @@ test('invalid requests are refused with their exit codes', async () => {
   expect((await codes('gc', 'sweep'))[0]).toBe(2);
   const [exitCode, stderr] = await codes('gc', 'plan', '--garbage-collection-policy', 'KeepRules');
   expect(exitCode).toBe(2);
-  expect(stderr).toContain('--garbage-collection-policy: KeepRules needs a rule');
+  expect(stderr).toContain('--garbage-collection-policy: The policy KeepRules needs at least one rule');
   expect((await codes('gc', 'plan', '--keep-daily', '2', '--timezone', 'Mars/Olympus'))[1]).toContain('Mars/Olympus');
   rmSync(scratch.file('bak'), { recursive: true });
   expect((await codes('gc', 'apply', '--yes'))[0]).toBe(6);

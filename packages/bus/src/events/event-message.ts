@@ -102,7 +102,7 @@ export function headersOf(message: EventMessage, epoch: string, payloadBytes: nu
 }
 
 export function startOf(headers: EventHeaders): StartEvent {
-  if (headers.cause === undefined) throw invalid('a start without its cause');
+  if (headers.cause === undefined) throw invalid('a start message has no cause');
   return {
     kind: 'start',
     timeline: headers.timeline,
@@ -122,7 +122,7 @@ export function startOf(headers: EventHeaders): StartEvent {
  */
 export function assertContiguous(rows: RowBlock, first: Revision, last: Revision): void {
   if (rows.rowCount === 0) {
-    if (first !== last + 1) throw invalid(`no rows for the revisions ${first} to ${last}`);
+    if (first !== last + 1) throw invalid(`it has no rows for the revisions ${first} to ${last}`);
     return;
   }
   let expected = first;

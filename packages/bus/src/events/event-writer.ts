@@ -139,7 +139,8 @@ export class EventWriter {
     if (this.#publishing) throw new Error('EventWriter: the sequence check needs one message at a time');
     const payload = encodePayload(message);
     const parts = Math.max(1, Math.ceil(payload.length / this.#partBytesMax));
-    if (parts > EVENT_PARTS_MAX) throw new Error(`EventWriter: a message of ${payload.length} bytes`);
+    if (parts > EVENT_PARTS_MAX)
+      throw new Error(`EventWriter: a message of ${payload.length} bytes needs too many parts`);
     if (payload.length + parts * HEADER_BYTES_MAX > this.#streamBytesMax) throw this.#tooLarge(payload.length);
     const headers = headersOf(message, this.#epoch, payload.length, parts);
     const next = this.#next(headers);
@@ -207,7 +208,7 @@ export class EventWriter {
     for (let attempt = 0; ; attempt++) {
       if (options.signal?.aborted === true) throw cancelled(`Writing events of ${this.#cluster}`, options.signal);
       if (this.#ended !== undefined) throw this.#ended;
-      if (this.#disconnects !== this.#bus.disconnects) throw this.#unknown('the connection broke since it was opened');
+      if (this.#disconnects !== this.#bus.disconnects) throw this.#unknown('the connection to NATS was interrupted');
       try {
         this.#lastSequence = await this.#send(headers, bytes);
         return;
@@ -241,7 +242,9 @@ export class EventWriter {
       }),
     );
     if (ack.stream !== this.#stream || ack.seq !== expected + 1) {
-      throw this.#unknown(`it was stored at ${ack.stream}/${ack.seq} instead of ${this.#stream}/${expected + 1}`);
+      throw this.#unknown(
+        `a message was stored at ${ack.stream}/${ack.seq} instead of ${this.#stream}/${expected + 1}`,
+      );
     }
     return ack.seq;
   }
@@ -298,7 +301,7 @@ export class EventWriter {
     return new EtcdOpsError('BUS_FAILED', {
       message: `A message of ${bytes} bytes does not fit into the NATS stream ${this.#stream}, which is limited to ${this.#streamBytesMax} bytes`,
       remedy: {
-        en: "Set the cluster's eventBytesMax to more than the size of its largest revision.",
+        en: "Set the cluster's eventBytesMax to more than the total size of the changes in its largest revision.",
         zh: '请把该集群的 eventBytesMax 调到大于其最大 revision 的大小。',
       },
     });
@@ -306,14 +309,14 @@ export class EventWriter {
 
   #fenced(cause: unknown): EtcdOpsError {
     return new EtcdOpsError('BUS_FENCED', {
-      message: `Another writer wrote after sequence ${this.#lastSequence} of ${this.#stream}`,
+      message: `Another process wrote to the NATS stream ${this.#stream} after sequence ${this.#lastSequence}`,
       cause,
     });
   }
 
   #unknown(what: string, cause?: unknown): EtcdOpsError {
     return new EtcdOpsError('BUS_UNREACHABLE', {
-      message: `The writer of ${this.#stream} must be reopened: ${what}`,
+      message: `Writing to the NATS stream ${this.#stream} must be restarted: ${what}`,
       ...(cause === undefined ? {} : { cause }),
     });
   }

@@ -104,7 +104,7 @@ async function flush({ messages = 5, answers = ['accepted'], before, after, isOp
 }
 
 const CAUGHT_UP = { position: { ...POSITION, sequence: 9 } };
-const TIMED_OUT = 'they were not uploaded within 12 s';
+const TIMED_OUT = 'the changes were not uploaded within 12 s';
 
 test.for<[string, Scene]>([
   ['an empty stream', { messages: 0 }],
@@ -139,7 +139,7 @@ test.for<[string, Scene]>([
   [TIMED_OUT, { before: { done: { taskId: 'earlier', ok: true } } }],
   [TIMED_OUT, { answers: ['fails', 'accepted'] }],
   ['within 3 s', { options: { timeoutMs: 3_000 } }],
-  ['the delta failed', { after: { done: { ok: false, summary: {} } } }],
+  ['the upload of the changes failed', { after: { done: { ok: false, summary: {} } } }],
   ['no room', { after: { done: { ok: false, summary: { failure: { code: 'STORE_FAILED', message: 'no room' } } } } }],
   ['denied', { after: { attempt: { failure: { message: 'denied' }, waitingFor: { message: 'a full' } } } }],
   ['a full', { after: { attempt: { waitingFor: { message: 'a full' } } } }],
@@ -206,7 +206,7 @@ test.for([
   vi.stubEnv('ETCD_OPS_TEST_TIMEOUT_FACTOR', '2');
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await flush({ options: { isStopping } })).toMatchObject({
-    unstored: { reason: `they were not uploaded within ${seconds} s` },
+    unstored: { reason: `the changes were not uploaded within ${seconds} s` },
     waitedMs: seconds * 1_000,
   });
 });

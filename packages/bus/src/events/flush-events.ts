@@ -114,9 +114,11 @@ async function awaitDelta(
     if (done?.taskId === task.id) {
       if (done.ok) {
         const after = (await positions(bus).get(positionKey(cluster)))?.value;
-        return after !== undefined && hasDropped(after, stream) ? 'they were dropped from the event stream' : undefined;
+        return after !== undefined && hasDropped(after, stream)
+          ? 'the changes were dropped from NATS before they were uploaded'
+          : undefined;
       }
-      return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the delta failed';
+      return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the upload of the changes failed';
     }
     if (isLastLook) break;
     if (isQueued) {
@@ -136,7 +138,7 @@ async function awaitDelta(
   const attempt = (await attempts(bus).get(attemptKey(task)))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;
   const waitedMs = isStopping ? timeoutMs : stretched(timeoutMs);
-  return obstacle?.message ?? refusal ?? `they were not uploaded within ${waitedMs / 1_000} s`;
+  return obstacle?.message ?? refusal ?? `the changes were not uploaded within ${waitedMs / 1_000} s`;
 }
 
 /** Returns whether all changes in the stream are uploaded, or at least those up to the point in time `upTo`. */

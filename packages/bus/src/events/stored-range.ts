@@ -93,7 +93,10 @@ async function* messagesByConsumer(
   let next = range.from;
   for (let fruitless = 0; next <= range.to; fruitless++) {
     if (fruitless > FRUITLESS_CONSUMERS_MAX) {
-      throw toBusError(new Error(`no message at ${next} after ${fruitless} tries`), `Reading the events of ${cluster}`);
+      throw toBusError(
+        new Error(`NATS delivered no message at sequence ${next} after ${fruitless} tries`),
+        `Reading the events of ${cluster}`,
+      );
     }
     await bus.whenConnected(range.signal);
     for await (const stored of consume(bus, cluster, { ...range, from: next })) {

@@ -13,7 +13,7 @@ import { nameSchema, periodMsSchema } from './tasks/task-base.ts';
 const recipientSchema = z
   .string()
   .max(4096)
-  .regex(/^age1[0-9a-z]+$/, rule({ en: 'an age recipient: age1...', zh: '应为 age 接收者：age1...' }));
+  .regex(/^age1[0-9a-z]+$/, rule({ en: 'must be an age recipient: age1...', zh: '应为 age 接收者：age1...' }));
 
 /** The age recipients (public keys) for which backups are encrypted. The private keys stay on the hosts that run restores. */
 const encryptionSpecSchema = z
@@ -36,7 +36,7 @@ const cronSchema = z
   .regex(
     CRON_PATTERN,
     rule({
-      en: 'five or six cron fields, @hourly, @daily, ... or @every 20m',
+      en: 'must be five or six cron fields, or a form such as @hourly, @daily or @every 20m',
       zh: '应为五个或六个 cron 字段，或 @hourly、@daily、@every 20m 等',
     }),
   );
@@ -52,7 +52,7 @@ const endpointSchema = z
       zh: '应为 host:port 或 http(s)://host:port，不带凭证',
     }),
   )
-  .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' }));
+  .refine(hasPossiblePort, rule({ en: 'the port must be a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' }));
 
 const credentialSchema = z.strictObject({ username: z.string().min(1).max(256), passwordFile: pathSchema });
 
@@ -178,7 +178,7 @@ const timeoutsSchema = z.strictObject({
 const labelKeySchema = z.string().regex(
   /^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$/,
   rule({
-    en: 'letters, digits, dots, dashes, underscores and slashes',
+    en: 'may contain only letters, digits, dots, dashes, underscores and slashes',
     zh: '只能包含字母、数字、点、短横线、下划线和斜杠',
   }),
 );

@@ -5,22 +5,25 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('every request names its cluster in "cluster"', 'clusterName'),
   ...because('send the same request to etcdops.plan instead, which needs fewer permissions', 'plan'),
   ...because(
-    'a snapshot file needs a directory for its restore receipt, so use "snapshotFile":true with "dataDir"',
+    'the restorer service needs a directory for the snapshot file and for its record of the restore, so use "snapshotFile":true with "dataDir"',
     'toFile',
   ),
   ...because('use "keepHistory" instead', 'autoCompactionMode autoCompactionRetention'),
-  ...because('a request cannot make a restorer read files on its host', 'fromFile fromVersion memberConfig'),
+  ...because('a request cannot make the restorer service read files on its host', 'fromFile fromVersion memberConfig'),
   ...because('NATS stores requests, so give bcrypt hashes in "passwordHashes":{"root":"$2b$..."}', 'keepPassword'),
-  ...because('a request cannot choose who owns files on the host of a restorer', 'owner'),
+  ...because('a request cannot choose who owns files on the host of the restorer service', 'owner'),
   ...because(
     'the certificates and keys of a host must be restored by running the command on that host',
     'filesTo filesHost filesOverwrite',
   ),
-  ...because('a request cannot make a restorer replace the data of an etcd', 'replace'),
-  ...because('a restorer does not write the checkpoint of a mirror', 'forMirror'),
-  ...because('a restorer uses its own decryption keys and temporary directory', 'identityFile identityCommand tempDir'),
+  ...because('a request cannot make the restorer service replace the data of an etcd', 'replace'),
+  ...because('the restorer service does not write the key from which a mirror resumes (its checkpoint)', 'forMirror'),
   ...because(
-    'a restorer reads the current contents of the configured store of the cluster, or of its "destination"',
+    'the restorer service uses its own decryption keys and temporary directory',
+    'identityFile identityCommand tempDir',
+  ),
+  ...because(
+    'the restorer service always reads the current backups in the configured store of the cluster, or in the copy that "destination" names',
     'storageProvider bucket layout storeFolder storeEndpoint storeRegion storeAccount storeAddressing storeCacert ' +
       'storeInsecureSkipVerify storeCredentialsDir storeCredentialsFile storeProfile storeChecksums storeAsOf ' +
       'storeSse storeSseKmsKeyId',

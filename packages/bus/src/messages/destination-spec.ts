@@ -8,7 +8,10 @@ export const destinationNameSchema = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$/,
-    rule({ en: 'up to 40 letters, digits, dashes and underscores', zh: '最多 40 个字母、数字、短横线和下划线' }),
+    rule({
+      en: 'must be up to 40 letters, digits, dashes and underscores',
+      zh: '最多 40 个字母、数字、短横线和下划线',
+    }),
   );
 
 /**

@@ -48,7 +48,7 @@ export const retentionSchema = z
   .refine((retention) => retention.policy !== 'KeepRules' || keepRulesOf(retention).length > 0, {
     path: ['policy'],
     ...rule({
-      en: 'KeepRules needs a rule: keepLast, keepHourly, keepDaily, keepWeekly, keepMonthly, keepYearly or keepWithinMs',
+      en: 'The policy KeepRules needs at least one rule: keepLast, keepHourly, keepDaily, keepWeekly, keepMonthly, keepYearly or keepWithinMs',
       zh: 'KeepRules 至少需要一条规则：keepLast、keepHourly、keepDaily、keepWeekly、keepMonthly、keepYearly 或 keepWithinMs',
     }),
   });

@@ -17,7 +17,10 @@ export function storeOf(
   if (destination === undefined) return store;
   const found = destinations.find((one) => one.name === destination);
   if (found !== undefined) return found.store;
-  const known = destinations.length === 0 ? 'it has none' : `it has ${destinations.map((one) => one.name).join(', ')}`;
+  const known =
+    destinations.length === 0
+      ? 'it has no copy destinations'
+      : `its copy destinations are ${destinations.map((one) => one.name).join(', ')}`;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The cluster ${name} has no destination ${destination}; ${known}`,

@@ -24,7 +24,7 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
   await using locks = new AsyncDisposableStack();
   if (isLockedByKernel(locks.adopt(openSync(stateDir, 'r'), closeSync))) {
     await liveOrHighest(stateDir);
-    throw locked(stateDir, 'a process that is starting, or runs in another container');
+    throw locked(stateDir, 'another process, which is still starting or runs in another container');
   }
   locks.adopt(await createLockFile(stateDir), (lock) => lock.release());
   const held = locks.move();

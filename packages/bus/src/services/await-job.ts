@@ -66,7 +66,7 @@ function failureOf({ kind, cluster, failure, waitingFor }: JobAnswer, outcome = 
   const code = failure !== undefined && Object.hasOwn(ERROR_CODES, failure.code) ? failure.code : 'BUS_FAILED';
   const reason = failure?.message ?? waitingFor?.message ?? 'the services have no record of the job any more';
   return EtcdOpsError.relayed(code as ErrorCode, {
-    message: `The ${kind} of ${cluster} ${outcome}: ${reason}`,
+    message: `The ${kind} task of ${cluster} ${outcome}: ${reason}`,
     facts: failure?.facts ?? {},
     ...(failure?.remedy !== undefined && { remedy: failure.remedy }),
   });

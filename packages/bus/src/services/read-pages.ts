@@ -60,7 +60,7 @@ function readerGone(cause: unknown): EtcdOpsError {
       zh: '正在读取备份的 restorer 不再响应',
     },
     remedy: {
-      en: 'Run the command again. Another restorer will read the backups from the beginning.',
+      en: 'Run the command again. Another instance of the restorer service will read the backups from the beginning.',
       zh: '请重新执行命令，另一个 restorer 会从头读取备份。',
     },
     cause,

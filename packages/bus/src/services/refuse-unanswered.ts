@@ -22,7 +22,7 @@ export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedTe
   const subject = apiSubject(endpoint);
   const error = new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
-      en: `${subject} is disabled in this restorer, and no other restorer has answered`,
+      en: `${subject} is disabled in this restorer service, and no other instance of that service has answered`,
       zh: `此 restorer 未启用 ${subject}，也没有其他 restorer 应答`,
     },
     remedy,

@@ -135,7 +135,10 @@ export class TaskRecords {
           : await this.#lastDone.update(key, value, found.revision);
       if (written !== undefined) return;
     }
-    throw toBusError(new Error(`${CAS_TRIES_MAX} concurrent updates in a row`), `Recording the end of ${task.id}`);
+    throw toBusError(
+      new Error(`the update conflicted with other updates ${CAS_TRIES_MAX} times in a row`),
+      `Recording the end of ${task.id}`,
+    );
   }
 
   async recordResult(result: TaskResult, task: Task): Promise<void> {

@@ -294,7 +294,11 @@ export class TaskSlots {
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
     if (peers.length === 0 || neededBytes <= entry.roomBytes) return undefined;
-    if (neededBytes === Infinity) return { reason: 'slot', message: 'The sizes of the tasks are being determined.' };
+    if (neededBytes === Infinity)
+      return {
+        reason: 'slot',
+        message: 'This task waits while the worker determines how much disk space the tasks need.',
+      };
     return {
       reason: 'disk',
       message: 'There is not enough free disk space for this task until other running tasks finish.',
@@ -342,6 +346,6 @@ function lackOfSlots({ concurrencyMax, running, aboveBytes }: Usage): Obstacle {
   const rest = running < concurrencyMax ? ', and reserves the rest for other clusters and stores' : '';
   return {
     reason: 'slot',
-    message: `The worker uses ${Math.min(running, concurrencyMax)} of ${concurrencyMax} slots${size}${rest}.`,
+    message: `This task waits for a free slot. The worker uses ${Math.min(running, concurrencyMax)} of ${concurrencyMax} slots${size}${rest}.`,
   };
 }

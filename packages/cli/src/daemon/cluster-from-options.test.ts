@@ -91,7 +91,7 @@ test('retention flags; the policy KeepRules needs at least one rule', async () =
     pointInTimeWindowMs: 86_400_000,
   });
   await expect(clusterOf('--garbage-collection-policy', 'keeprules')).rejects.toThrow(
-    /--garbage-collection-policy: KeepRules needs a rule/,
+    /--garbage-collection-policy: The policy KeepRules needs at least one rule/,
   );
 });
 

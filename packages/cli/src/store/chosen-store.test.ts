@@ -52,7 +52,7 @@ test('a missing configuration or destination is reported with a remedy', async (
   await using at = await world();
   await expect(chosenStoreSpec(at.options('prod', 'moon'))).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: 'The cluster prod has no destination moon; it has near, far, offsite-copy',
+    message: 'The cluster prod has no destination moon; its copy destinations are near, far, offsite-copy',
   });
   for (const [cluster, why] of [
     ['old', /its record cluster\.json holds no configuration/],
