@@ -89,7 +89,7 @@ test('a plan names each decision and what becomes unrestorable; applying it mark
   const asked = await runCli(['gc', 'apply', ...RULES, ...repository]);
   expect(asked.exitCode).toBe(2);
   expect(asked.stderr).toContain(
-    'will be marked, and removed by a run in 15m or later. These revisions will no longer',
+    'will be marked for removal. Garbage collection removes marked backups after a grace period of 15m. These revisions will no longer',
   );
   expect((await json('list'))['markedForRemoval']).toEqual([]);
 

@@ -17,7 +17,7 @@ import type { GcOptions } from './gc-flags.ts';
 
 const NONE_WAITS = { en: 'No retention change is waiting for confirmation.', zh: '没有等待确认的更短保留策略。' };
 const WARNING_ENDED = {
-  en: 'Confirmed. The change was already in effect, and its warning is cleared.',
+  en: 'Confirmed. The retention change was already in effect, and the warning about it is cleared.',
   zh: '已确认。该改动已经生效，其警告已结束。',
 };
 const CONFIRMED = {

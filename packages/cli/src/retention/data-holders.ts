@@ -96,15 +96,15 @@ function inRepository(
     const key = last.keys.at(-1);
     holders.push(
       backup(kind, {
-        en: `${count.en}, such as ${key}: ${last.reason}.`,
-        zh: `${count.zh}，如 ${key}：${describeReason(last)}。`,
+        en: `${count.en}, such as ${key}: ${describeReason(last).en}.`,
+        zh: `${count.zh}，如 ${key}：${describeReason(last).zh}。`,
       }),
     );
   }
   if (!isFlushed) {
     holders.push(
       backup('unstored', {
-        en: 'Some captured changes are still in NATS, and will be uploaded later.',
+        en: 'Some changes from etcd are still queued in NATS, and will be uploaded to the backups later.',
         zh: '已捕获的变更仍在 NATS 中等待，之后会被上传。',
       }),
     );
@@ -120,7 +120,7 @@ function inRepository(
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>
     backup('displaced', {
-      en: `${folder} contains the backups of a host whose history diverged. Delete that directory once ${command('status')} no longer reports diverged histories.`,
+      en: `${folder} contains the backups of a host whose history diverged from that of the other hosts. Delete that directory once ${command('status')} no longer reports diverged histories.`,
       zh: `${folder} 中有一台历史已分叉的主机的备份。待 ${command('status')} 不再报告历史分叉后，请删除该目录。`,
     }),
   );
@@ -157,7 +157,7 @@ async function inVersions(
     const cause = describeError(failure);
     return [
       backup('versions', {
-        en: `It is unknown whether the bucket keeps older versions: ${cause}`,
+        en: `It is unknown whether the bucket keeps older versions of the removed objects: ${cause}`,
         zh: `无法确定 bucket 是否保留了旧版本：${cause}`,
       }),
     ];
@@ -202,7 +202,7 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
     );
     holders.push(
       backup('destination', {
-        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
+        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${holds === true ? 'has older backups' : 'was not read, and may have older backups'}. Run ${again}.`,
         zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
       }),
     );
@@ -233,7 +233,7 @@ function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking
   const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
     other('pause', {
-      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than the time of --before. Older data may therefore remain. To delete revision ${revision} as well, run ${later}.`,
+      en: `The changes up to revision ${uncertainTo} were captured after a pause in the backups, so their exact time is unknown. They may be older than the time of --before, so older data may remain. To delete revision ${revision} as well, run ${later}.`,
       zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
     }),
   ];
@@ -248,22 +248,22 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
   const hosts = [...new Set(fulls.flatMap(({ hostFiles = [] }) => hostFiles.map(({ host }) => host)))].join(', ');
   return [
     other('etcd', {
-      en: `etcd's own history and free pages, which are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
+      en: `etcd's own history and free pages may contain older data, and are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
       zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
     }),
     snapshots > 0 &&
       other('free-pages', {
-        en: `The free pages in later full snapshots (${snapshots}), unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
+        en: `The free pages in later full snapshots (${snapshots}) may contain older data, unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
         zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
       }),
     hosts !== '' &&
       other('host-files', {
-        en: `The host files of ${hosts}. The newest files of each host are kept unchanged. If a full snapshot is rewritten, the host files stored with it are also kept.`,
+        en: `The host files of ${hosts}, such as certificates and manifests, are not checked. The newest files of each host are kept unchanged. If a full snapshot is rewritten, the host files stored with it are also kept.`,
         zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
       other('foreign', {
-        en: `Files of other programs, such as ${inventory.foreign[0]}.`,
+        en: `The repository contains files of other programs, such as ${inventory.foreign[0]}.`,
         zh: `其他程序的文件，如 ${inventory.foreign[0]}。`,
       }),
     existsSync(nats) &&
@@ -272,7 +272,7 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
         zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
     other('hosts', {
-      en: 'The data of any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
+      en: 'Also check any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
       zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
     }),
   ].filter((holder) => holder !== false);

@@ -66,7 +66,7 @@ export const gcCommand = defineCommand({
       confirm: {
         summary: { en: 'confirm a pending change to a shorter retention', zh: '确认待生效的保留策略变更' },
         about: {
-          en: 'If a failover or a new NATS brings a shorter retention policy, the change stays pending for a week. This command shows both policies, and lets the daemon apply the shorter policy now. It also clears the warning after you shorten the policy yourself.',
+          en: 'If the retention policy becomes shorter after a failover or after NATS is replaced, the change stays pending for a week. This command shows both policies, and lets the daemon apply the shorter policy now. It also clears the warning after you shorten the policy yourself.',
           zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。它也会结束你自己修改后出现的警告。',
         },
         flags: ['yes'],
@@ -106,7 +106,7 @@ export const gcCommand = defineCommand({
     writes: when(action !== 'plan', 'repository'),
     idle: idleIf(isOn(options, 'before'), {
       sections: ['retention'],
-      because: { en: '--before replaces the rules', zh: '--before 取代了保留规则' },
+      because: { en: '--before is used instead of the retention rules', zh: '--before 取代了保留规则' },
     }),
   }),
   flagScopes: [

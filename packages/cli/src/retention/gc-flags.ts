@@ -35,7 +35,7 @@ export const gcFlags = {
   ...retentionZoneFlag,
   acceptLosses: boolean({
     section: 'retention',
-    en: 'with apply: stop reporting the revisions that are currently lost',
+    en: 'with apply: accept that some revisions are lost from the backups, and stop reporting them',
     zh: '用于 apply：不再报告目前已丢失的 revision',
     notInFile: true,
   }),

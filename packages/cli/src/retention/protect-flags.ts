@@ -20,10 +20,10 @@ export const protectFlags = {
   timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
   lockMode: choice(['compliance', 'governance'], {
     defaultText: { en: "the bucket's", zh: 'bucket 的默认模式' },
-    en: 'mode for objects that are not locked now',
+    en: 'lock mode for objects that are not locked yet',
     zh: '当前未锁定的对象所用的模式',
   }),
-  plan: boolean({ aliases: ['dry-run'], en: 'only show what would be extended', zh: '只显示将要延长的锁定' }),
+  plan: boolean({ aliases: ['dry-run'], en: 'only show which locks would be extended', zh: '只显示将要延长的锁定' }),
   ...repositoryFlags,
   ...asOfFlags,
   ...findingFlags,

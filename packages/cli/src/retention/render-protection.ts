@@ -13,7 +13,13 @@ export function protectionLines(protection: Protection): string[] {
   if (protection.kind === 'unlocked') return [];
   if (protection.kind === 'unknown') {
     const { reason } = protection;
-    return ['', ownText({ en: `Protection by locks is unknown: ${reason}`, zh: `锁定保护情况未知（${reason}）` })];
+    return [
+      '',
+      ownText({
+        en: `It is unknown whether object locks protect the backups from deletion: ${reason}`,
+        zh: `无法得知对象锁定是否保护备份不被删除：${reason}`,
+      }),
+    ];
   }
   const all = byDay(protection.ranges);
   const rows = all
@@ -35,11 +41,11 @@ export function protectionLines(protection: Protection): string[] {
   ];
   const notes = [
     protection.isLiftable && {
-      en: 'Users with a special permission can remove these locks (governance mode).',
+      en: 'These locks are in governance mode, so users with a special permission can remove them.',
       zh: '拥有特殊权限者可解除这些锁定（governance 模式）。',
     },
     protection.ranges.some(endsEarly) && {
-      en: `Some revisions lose their protection early, when the lock on their full snapshot expires. ${TERMINAL.command('protect')} extends that lock.`,
+      en: `Some revisions lose their protection early, because the lock on their full snapshot expires before the locks on their deltas. To extend that lock, run ${TERMINAL.command('protect')}.`,
       zh: `部分 revision 会随其全量备份的锁定到期而提前失去保护：可用 ${TERMINAL.command('protect')} 延长。`,
     },
   ];
@@ -47,7 +53,7 @@ export function protectionLines(protection: Protection): string[] {
     '',
     ownText(
       isCut
-        ? { en: 'Protected by locks (the newest revisions)', zh: '锁定保护（最新的 revision）' }
+        ? { en: 'Protected by locks (only the newest revisions are shown)', zh: '锁定保护（只显示最新的 revision）' }
         : { en: 'Protected by locks', zh: '锁定保护' },
     ),
     renderTable(header.map(ownText), rows),

@@ -126,7 +126,7 @@ export function emitApplied(
     settings.graceMs === 0
       ? ''
       : ownText({
-          en: `, to be removed by a run in ${describeDuration(settings.graceMs)} or later`,
+          en: `, to be removed by the first garbage collection after a grace period of ${describeDuration(settings.graceMs)}`,
           zh: `，将由 ${describeDuration(settings.graceMs)} 之后的清理删除`,
         });
   const waiting = stage.waiting.map(({ decision }) => decision);
@@ -151,7 +151,7 @@ export function emitApplied(
         }),
     ...stage.held.map(({ decision, hold }) =>
       ownText({
-        en: `Being read (${hold.purpose}, ${hold.holder}): ${decision.keys.at(-1)!}.`,
+        en: `Not removed, because it is being read (${hold.purpose}, ${hold.holder}): ${decision.keys.at(-1)!}.`,
         zh: `正在被读取（${hold.purpose}，${hold.holder}）：${decision.keys.at(-1)!}。`,
       }),
     ),
@@ -166,7 +166,7 @@ export function emitApplied(
     ),
     report.pinnedMeanwhile
       ? ownText({
-          en: 'A pin was created while this command ran. Run the command again.',
+          en: 'The removal stopped, because a backup was pinned (protected from deletion) while this command ran. Run the command again.',
           zh: '其间有新的固定：请重新运行该命令。',
         })
       : undefined,
@@ -200,7 +200,7 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
     later.length === 0
       ? undefined
       : {
-          en: `${countObjects(later).en} will be marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          en: `${countObjects(later).en} will be marked for removal. Garbage collection removes marked backups after a grace period of ${describeDuration(graceMs)}.`,
           zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
         },
     lost.length === 0
@@ -248,7 +248,7 @@ function removedTable(collection: Collection): string[] {
       decisionLabel(decision),
       formatBytes(decision.bytes),
       ownText(STAGES[stage]),
-      `${describeReason(decision)}${due === undefined ? '' : ownText({ en: `; from ${formatTime(due)} on`, zh: `；${formatTime(due)} 起` })}${heldBy === undefined ? '' : `; ${heldBy}`}`,
+      `${ownText(describeReason(decision))}${due === undefined ? '' : ownText({ en: `; can be deleted from ${formatTime(due)}`, zh: `；${formatTime(due)} 起可删除` })}${heldBy === undefined ? '' : `; ${heldBy}`}`,
     ]);
   if (rows.length === 0) return [];
   return [
@@ -269,15 +269,19 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
   const fulls = kept.filter(({ kind }) => kind === 'full');
   const others = Map.groupBy(
     kept.filter(({ kind }) => kind !== 'full'),
-    (decision) => `${decision.kind}\n${describeReason(decision)}`,
+    (decision) => `${decision.kind}\n${ownText(describeReason(decision))}`,
   );
   const shown = fulls.slice(-SHOWN_MAX);
   const rows = [
-    ...shown.map((decision) => [decisionLabel(decision), formatBytes(decision.bytes), describeReason(decision)]),
+    ...shown.map((decision) => [
+      decisionLabel(decision),
+      formatBytes(decision.bytes),
+      ownText(describeReason(decision)),
+    ]),
     ...[...others.values()].map((group) => [
       ownText(countOfKind(group.length, group[0]!.kind)),
       formatBytes(totalBytes(group)),
-      describeReason(group[0]!),
+      ownText(describeReason(group[0]!)),
     ]),
   ];
   if (rows.length === 0) return [];
@@ -322,26 +326,26 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines, ''];
 }
 
-/** Returns a label such as `full 184,467 of 2026-11-20 06:00:00Z, timeline 1`. */
+/** Returns a label such as `full snapshot of 2026-11-20 06:00:00Z, revision 184,467, timeline 1`. */
 function decisionLabel({ keys, kind }: RetentionDecision): string {
   const parsed = parseObjectKey(keys.at(-1)!);
   if (kind === 'full' && parsed?.kind === 'full') {
     return ownText({
-      en: `full ${formatCount(parsed.revision)} of ${formatTime(iso(parsed.createdAtMs))}, timeline ${parsed.timeline}`,
-      zh: `全量备份 ${formatCount(parsed.revision)}，${formatTime(iso(parsed.createdAtMs))}，时间线 ${parsed.timeline}`,
+      en: `full snapshot of ${formatTime(iso(parsed.createdAtMs))}, revision ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`,
+      zh: `全量备份 ${formatTime(iso(parsed.createdAtMs))}，revision ${formatCount(parsed.revision)}，时间线 ${parsed.timeline}`,
     });
   }
   if (parsed?.kind === 'delta') {
     const span = revisionRange(parsed.first, parsed.last);
     return ownText({
-      en: `delta ${span.en}, timeline ${parsed.timeline}`,
-      zh: `增量备份 ${span.zh}，时间线 ${parsed.timeline}`,
+      en: `delta of ${parsed.first === parsed.last ? 'revision' : 'revisions'} ${span.en}, timeline ${parsed.timeline}`,
+      zh: `增量备份 revision ${span.zh}，时间线 ${parsed.timeline}`,
     });
   }
   if (parsed?.kind === 'leases') {
     return ownText({
-      en: `leases of ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`,
-      zh: `${formatCount(parsed.revision)} 的租约，时间线 ${parsed.timeline}`,
+      en: `leases at revision ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`,
+      zh: `revision ${formatCount(parsed.revision)} 的租约，时间线 ${parsed.timeline}`,
     });
   }
   return keys.at(-1)!;

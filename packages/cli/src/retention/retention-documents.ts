@@ -41,7 +41,7 @@ const losses = {
       uncertainTo: z
         .int()
         .describe(
-          'the revisions up to this one were captured late, and may have been written before the time of --before',
+          'the revisions up to this one were captured after a pause in the backups, and may have been written before the time of --before',
         )
         .optional(),
       includesOffsite: z.boolean().describe('true: the removal also applies to the off-site copy'),

@@ -116,10 +116,10 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   if (failure !== undefined || holders.some(({ isBackup }) => isBackup)) {
     const again = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
-      message: `Some backups of ${cluster} from before the point in time of --before may still exist`,
+      message: `Some backups of ${cluster} that are older than --before may still exist`,
       cause: failure,
       remedy: (say) => ({
-        en: `Resolve the items in the report, and run ${say.command('gc', 'apply', ...again)}.`,
+        en: `Remove the remaining backups as the report above describes, and run ${say.command('gc', 'apply', ...again)}.`,
         zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...again)}。`,
       }),
     });
@@ -191,7 +191,7 @@ function describeCutoff(
   const [state, count] = [revisionOfTimeline(revision, timeline), fullsAndDeltas(rebuild.length, trim.length)];
   const isRewriting = rebuild.length + trim.length > 0;
   return {
-    en: `The oldest state that is kept is revision ${state.en}, with all its values.${isRewriting ? ` Rewritten without older data: ${count.en}.` : ''}${copied ? `\nOlder backups are also deleted from the off-site copy: ${copied.en}.` : ''}`,
+    en: `The oldest state that is kept is revision ${state.en}, with all its values.${isRewriting ? ` These backups are rewritten without older data: ${count.en}.` : ''}${copied ? `\nOlder backups are also deleted from the off-site copy: ${copied.en}.` : ''}`,
     zh: `保留的最早状态为 revision ${state.zh}，其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${copied ? `\n异地副本中更早的备份也一并删除：${copied.zh}。` : ''}`,
   };
 }
@@ -209,7 +209,7 @@ function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: 
   if (target.kind !== 'time' || target.timeMs <= endMs) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups end at ${formatReached(endMs)}. Nothing is deleted, because all backups are older than the time of --before, so none would be left`,
+      en: `The backups end at ${formatReached(endMs)}. Nothing is deleted, because the time of --before is later than that, so no backup would be left`,
       zh: `备份止于 ${formatReached(endMs)}，删除后将不剩任何备份`,
     },
     remedy: (say) => ({
@@ -228,7 +228,7 @@ function refuseDuringLoss(inventory: Inventory): void {
   if (loss === undefined) return;
   throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
     message: {
-      en: `etcd has lost the data of timeline ${loss.before.timeline}, so nothing is removed`,
+      en: `etcd has lost the data of timeline ${loss.before.timeline}, so nothing is removed. The old backups may be the only copy of that data`,
       zh: `etcd 已丢失时间线 ${loss.before.timeline} 的数据，因此不删除任何内容`,
     },
     remedy: (say) => ({

@@ -42,6 +42,18 @@ describe('gc plan', () => {
     expect((await plan('--yes')).policy).toMatchObject({ name: 'LimitBased', maxBackups: 240, graceMs: HOUR_MS / 4 });
   });
 
+  test('names the backups and the reasons in plain words, and keeps the reasons of JSON', async () => {
+    const flags = backups.flags.map((word) => (word === 'json' ? 'table' : word));
+    const printed = await gc({ ...backups, flags }, 'plan --keep-last 2');
+    expect(printed).toMatch(/^full snapshot of \S+ \S+, revision 2, timeline 1 .* no retention rule keeps it$/m);
+    expect(printed).toMatch(/^delta of revisions 3 to 7, timeline 1 .* not needed by any backup that is kept$/m);
+    expect(printed).toMatch(/revision 22, timeline 1 .* among the newest 2 full snapshots$/m);
+    const { keep, remove } = await plan('--keep-last 2');
+    expect([...keep, ...remove].map(({ reason }) => reason)).toEqual(
+      expect.arrayContaining(['among the newest 2 fulls', 'no kept full needs it', 'no rule of the policy keeps it']),
+    );
+  });
+
   test.for([
     ['--max-backups 1', '22-26@2'],
     ['--max-backups 1 --garbage-collection-policy KeepAlways', '2-32@1 22-26@2'],

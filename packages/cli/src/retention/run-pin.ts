@@ -86,7 +86,7 @@ async function reportRemoval(
   const what = record === undefined ? '' : `: revision ${formatCount(record.revision)} (${record.reason})`;
   emitText(
     ownText({
-      en: `The pin ${id} was removed${what}. The retention policy applies again.`,
+      en: `The pin ${id} was removed${what}. The retention policy applies again to the backups that the pin protected.`,
       zh: `已解除固定 ${id}${what}。保留策略重新生效。`,
     }),
   );
@@ -94,7 +94,7 @@ async function reportRemoval(
   if (claimant === undefined) return;
   emitText(
     ownText({
-      en: `The daemon on ${claimant.host}, whose history diverged, becomes active within about three minutes. Until then, a restore still asks you to choose a history.`,
+      en: `The daemon on ${claimant.host}, whose history diverged, becomes active within about three minutes. Until then, a restore still asks you which host's history to restore.`,
       zh: `历史已分叉的 ${claimant.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
     }),
   );

@@ -52,7 +52,7 @@ function question({ changes }: ProtectPlan): LocalizedText {
   const until = formatTime(new Date(changes.reduce((most, one) => Math.max(most, one.retainUntilMs), 0)).toISOString());
   const isFinal = changes.some(({ mode }) => mode === 'compliance');
   return {
-    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' This cannot be undone, and you pay for their storage until then.' : ''}`,
+    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' This cannot be undone, and you pay for the storage until the locks expire.' : ''}`,
     zh: `将锁定 ${formatCount(changes.length)} 个对象，最晚至 ${until}。${isFinal ? '任何人都无法撤销，到期前须一直支付其存储费用。' : ''}`,
   };
 }
