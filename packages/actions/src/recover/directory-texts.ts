@@ -7,26 +7,34 @@ const KEY_CHARACTERS_SHOWN = 80;
 
 const entriesText = (count: number): string => `${count} ${count === 1 ? 'entry' : 'entries'}`;
 
-const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, entries: number) => LocalizedText>> = {
-  database: (name, entries) => ({
-    en: `${basename(name)} and ${entriesText(entries)} of its WAL`,
-    zh: `${basename(name)} 及其 WAL 中的 ${entries} 个条目`,
+/** What a salvage produced. `name` identifies its starting point: a file, a backup, or the last revision of the deltas. */
+interface Salvaged {
+  dataDir: string;
+  revision: number;
+  name: string;
+  entries: number;
+}
+
+const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (salvaged: Salvaged) => LocalizedText>> = {
+  database: ({ dataDir, revision, name, entries }) => ({
+    en: `${dataDir} was salvaged up to revision ${revision}, from its database file ${basename(name)} and ${entriesText(entries)} of its write-ahead log (WAL)`,
+    zh: `已用数据库文件 ${basename(name)} 和 WAL 中的 ${entries} 个条目，从 ${dataDir} 抢救出截至 revision ${revision} 的数据`,
   }),
-  'previous-commit': (name, entries) => ({
-    en: `${basename(name)} before its last commit, and ${entriesText(entries)} of its WAL`,
-    zh: `${basename(name)} 最后一次提交之前的状态，及其 WAL 中的 ${entries} 个条目`,
+  'previous-commit': ({ dataDir, revision, name, entries }) => ({
+    en: `${dataDir} was salvaged up to revision ${revision}, from its database file ${basename(name)} and ${entriesText(entries)} of its write-ahead log (WAL). The last commit in the database file was not used`,
+    zh: `已用数据库文件 ${basename(name)} 和 WAL 中的 ${entries} 个条目，从 ${dataDir} 抢救出截至 revision ${revision} 的数据。数据库文件的最后一次提交未被使用`,
   }),
-  log: (_, entries) => ({
-    en: `the first ${entriesText(entries)} of its WAL, which goes back to the creation of the cluster`,
-    zh: `其 WAL（始于集群创建之时）的前 ${entries} 个条目`,
+  log: ({ dataDir, revision, entries }) => ({
+    en: `${dataDir} was salvaged up to revision ${revision}, from the first ${entriesText(entries)} of its write-ahead log (WAL). That log goes back to the creation of the cluster`,
+    zh: `已用 WAL 的前 ${entries} 个条目，从 ${dataDir} 抢救出截至 revision ${revision} 的数据。该 WAL 始于集群创建之时`,
   }),
-  backup: (name, entries) => ({
-    en: `the backup ${name} and ${entriesText(entries)} of its WAL`,
-    zh: `备份 ${name} 及其 WAL 中的 ${entries} 个条目`,
+  backup: ({ dataDir, revision, name, entries }) => ({
+    en: `${dataDir} was salvaged up to revision ${revision}, from the backup ${name} and ${entriesText(entries)} of the directory's write-ahead log (WAL)`,
+    zh: `已用备份 ${name} 和 WAL 中的 ${entries} 个条目，从 ${dataDir} 抢救出截至 revision ${revision} 的数据`,
   }),
-  deltas: (revision, entries) => ({
-    en: `the backups, which end at revision ${revision}, and ${entriesText(entries)} of its WAL that continue from the backups`,
-    zh: `备份（止于 revision ${revision}）及其 WAL 中与之衔接的 ${entries} 个条目`,
+  deltas: ({ dataDir, revision, name, entries }) => ({
+    en: `${dataDir} was salvaged up to revision ${revision}, from the backups, which end at revision ${name}, and ${entriesText(entries)} of the directory's write-ahead log (WAL). That log overlaps the backups`,
+    zh: `已用备份（止于 revision ${name}）和 WAL 中与之衔接的 ${entries} 个条目，从 ${dataDir} 抢救出截至 revision ${revision} 的数据`,
   }),
 };
 
@@ -62,26 +70,32 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
 };
 
 const MAY_BE_STORED = {
-  en: 'the backups may contain some of the WAL entries that were not applied, because it is unknown which WAL entry is the last one in the backups',
+  en: 'the backups may already contain some of the WAL entries that were not applied, because it is unknown which WAL entry is the last one in the backups',
   zh: '无法确定备份止于 WAL 中的哪个位置，因此其中一些条目可能已在备份中',
 };
 
 /** The messages of `recover quorum` and `ensure` about the data directories of stopped members. */
 export const DIRECTORY_TEXTS = {
-  corruptAlarm: { en: 'it has a CORRUPT alarm', zh: '它存在 CORRUPT 告警' },
-  running: { en: 'a running etcd is using it', zh: '有 etcd 正在使用它' },
-  empty: { en: 'it contains no etcd data', zh: '其中没有 etcd 的数据' },
-  outvoted: { en: 'its data differs from the other directories', zh: '其数据与其他目录不同' },
-  nothingProved: { en: 'no consistent state can be recovered from it', zh: '无法从中恢复出任何一致的状态' },
+  corruptAlarm: { en: "the member's database has a CORRUPT alarm", zh: '该成员的数据库存在 CORRUPT 告警' },
+  running: { en: 'a running etcd is using the directory', zh: '有 etcd 正在使用该目录' },
+  empty: { en: 'the directory contains no etcd data', zh: '该目录中没有 etcd 的数据' },
+  outvoted: {
+    en: "the directory's data differs from that of the other data directories",
+    zh: '该目录的数据与其他数据目录不同',
+  },
+  nothingProved: {
+    en: 'no consistent state can be recovered from the directory',
+    zh: '无法从该目录恢复出任何一致的状态',
+  },
   unknownCluster: {
-    en: 'its WAL is lost, so it is unknown which cluster the data belongs to; if it belongs to this cluster, specify it with --from-data-dir',
+    en: "the directory's WAL is lost, so it is unknown which cluster the data belongs to. If the data belongs to this cluster, specify the directory with --from-data-dir",
     zh: '其 WAL 已丢失，无法得知它属于哪个集群；若它属于本集群，请用 --from-data-dir 指定',
   },
   noSource: {
     en: 'instead of the backups, you can use the data directory of a stopped member, even if it is damaged: --from-data-dir <a copy on this host>',
     zh: '已停止成员的数据目录（即使已损坏）可以代替备份：--from-data-dir <本机上的副本>',
   },
-  unreadable: (why: string) => ({ en: `it cannot be read (${why})`, zh: `无法读取（${why}）` }),
+  unreadable: (why: string) => ({ en: `the directory cannot be read (${why})`, zh: `无法读取该目录（${why}）` }),
   damaged: (dataDir: string, reason: string) => ({
     en: `${dataDir} is damaged: ${reason}`,
     zh: `${dataDir} 已损坏（${reason}）`,
@@ -118,7 +132,7 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用备份：备份止于 revision ${ofBackups}，而 ${dataDir} 的 revision 为 ${revision}`,
   }),
   usersLeftBehind: (dataDir: string) => ({
-    en: `${dataDir} has newer users and roles than the backups. These newer users and roles are not restored, so check the users, the roles, and whether authentication is enabled`,
+    en: `${dataDir} has newer users and roles than the backups, but those are not restored. Check the users, the roles, and whether authentication is enabled`,
     zh: `${dataDir} 中的用户和角色比备份新，但不会被恢复：请检查它们，以及认证是否已启用`,
   }),
   noDirectory: (revision: number) => ({
@@ -146,11 +160,7 @@ export function describeSalvage(
   if (gap.length > 0 && mayBeStored === true) gap.push(MAY_BE_STORED);
   if (state === undefined) return gap;
   const { info, source, appliedEntries, doubts } = state;
-  const from = SOURCES[source.kind](source.name, appliedEntries);
-  const proved = {
-    en: `${dataDir} was salvaged up to revision ${info.revision}, from ${from.en}`,
-    zh: `已从 ${dataDir} 抢救出截至 revision ${info.revision} 的数据，来源：${from.zh}`,
-  };
+  const proved = SOURCES[source.kind]({ dataDir, revision: info.revision, name: source.name, entries: appliedEntries });
   const whole = {
     en: `the WAL was applied up to its last entry, ${missing.lastIndex}, and no file indicates a later entry`,
     zh: `WAL 已应用到最后一个条目 ${missing.lastIndex}，没有文件显示还有更晚的条目`,
@@ -161,14 +171,26 @@ export function describeSalvage(
   };
   const inDoubt = (Object.entries(doubts) as [keyof Doubts, number][]).map(([reason, count]) => DOUBTS[reason](count));
   const end = missing.isEndKnown ? (gap.length === 0 ? [whole] : []) : [openEnd];
-  return [proved, ...gap, ...end, ...(disagreement ? [describeDisagreement(disagreement)] : []), ...inDoubt];
+  return [proved, ...gap, ...end, ...(disagreement ? [describeDisagreement(dataDir, disagreement)] : []), ...inDoubt];
 }
 
-function describeDisagreement({ about, revision, trusted }: NonNullable<Salvage['disagreement']>): LocalizedText {
-  const where = {
-    keys: { en: `from revision ${revision} on`, zh: `自 revision ${revision} 起` },
-    leases: { en: 'about the leases', zh: '在 lease 上' },
-    users: { en: 'about the users and roles', zh: '在用户和角色上' },
+function describeDisagreement(
+  dataDir: string,
+  { about, revision, trusted }: NonNullable<Salvage['disagreement']>,
+): LocalizedText {
+  const finding = {
+    keys: {
+      en: `the database and the WAL of ${dataDir} disagree about the keys from revision ${revision} on`,
+      zh: `${dataDir} 的数据库与 WAL 中的 key 自 revision ${revision} 起不一致`,
+    },
+    leases: {
+      en: `the database and the WAL of ${dataDir} disagree about the leases`,
+      zh: `${dataDir} 的数据库与 WAL 中的 lease 不一致`,
+    },
+    users: {
+      en: `the database and the WAL of ${dataDir} disagree about the users and roles`,
+      zh: `${dataDir} 的数据库与 WAL 中的用户和角色不一致`,
+    },
   }[about];
   const choice = {
     database: { en: 'The database is used, because etcd itself wrote it', zh: '数据库由 etcd 自己写入，因此以它为准' },
@@ -178,8 +200,8 @@ function describeDisagreement({ about, revision, trusted }: NonNullable<Salvage[
     },
   }[trusted];
   return {
-    en: `the member's database and the replay of its WAL disagree ${where.en}. ${choice.en}`,
-    zh: `其数据库与 WAL 的重放结果${where.zh}不一致。${choice.zh}`,
+    en: `${finding.en}. ${choice.en}`,
+    zh: `${finding.zh}。${choice.zh}`,
   };
 }
 

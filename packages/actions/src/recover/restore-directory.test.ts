@@ -16,7 +16,7 @@ test.each<[string, DirectoryState, BackupsEnd['users'], boolean, RegExp]>([
   ['authentication switched on', stateAt(10, 4, true), { authRevision: 4, authEnabled: false }, true, /newest users/],
   ['the same users', stateAt(10, 4, true), { authRevision: 4, authEnabled: true }, false, /^the backups are used/],
   ['older users', stateAt(10, 3, true), { authRevision: 4 }, false, /^the backups are used/],
-  ['fewer keys and newer users', stateAt(9, 5), { authRevision: 4 }, false, /newer users and roles are not restored/],
+  ['fewer keys and newer users', stateAt(9, 5), { authRevision: 4 }, false, /but those are not restored/],
 ])('a directory with %s, beside backups at revision 10', (_, state, users, isUsed, said) => {
   const end = { revision: 10, users };
   expect(isNewerThanBackups(state, end)).toBe(isUsed);
@@ -34,7 +34,7 @@ test('a gap in the log is told with its entries and keys, and an open end as suc
     missing: { appliedIndex: 44, lastIndex: 50, unreadableEntries: 4, unappliedWrites: 2, keys: ['a', 'b\n'] },
   } as Salvage;
   expect(describeSalvage('kept', salvage).map(({ en }) => en)).toEqual([
-    'kept was salvaged up to revision 40, from db and 1 entry of its WAL',
+    'kept was salvaged up to revision 40, from its database file db and 1 entry of its write-ahead log (WAL)',
     'the WAL entries 45 to 50 were not applied: 4 cannot be read, and the readable entries after them contain 2 writes ("a", "b\\n")',
     'the end of the WAL is damaged or lost, so writes after revision 40 may be missing',
   ]);
