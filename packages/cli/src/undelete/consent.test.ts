@@ -52,6 +52,18 @@ test('an undelete that finds only a changed object succeeds, and says last that 
   expect(printed).toMatch(/1 key with a newer value was NOT reverted\. To revert newer values, add --overwrite\.\n$/);
 });
 
+test('the plan of an undelete repeats the time of --time', async () => {
+  const world = new World('api-server', { [GONE]: {} });
+  const revision = await world.backUp();
+  const time = `${new Date(Date.now() - 10_000).toISOString().slice(0, 19)}Z`;
+  world.objects.delete(GONE);
+  await world.backUp();
+  const { printed } = await (await commandsIn(world))(`undelete -n shop --plan --time ${time}`);
+  expect(printed).toContain(
+    `State to restore: revision ${revision}, for the requested time ${time.replace('T', ' ')}.`,
+  );
+});
+
 test('rollback asks for another cluster and for each guarded deletion, which --yes does not answer', async () => {
   const world = new World('api-server');
   const { objects, etcd } = world;

@@ -14,7 +14,7 @@ import { writeStderr } from '../output/say.ts';
 const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
   generated: { en: 'Omitted, because Kubernetes recreates them', zh: '已省略，Kubernetes 会自行生成' },
   finished: {
-    en: 'Omitted, because they had finished and would run again',
+    en: 'Omitted, because they had already finished, and applying them would run them again',
     zh: '已省略，它们已运行结束，应用后会再次运行',
   },
   snapshot: {

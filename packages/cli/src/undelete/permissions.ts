@@ -36,7 +36,7 @@ export function requireWriter({ writeUsername, etcdUsername }: WriterNames): voi
       zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
     },
     remedy: {
-      en: 'Use --write-username and --write-password-file to specify a user that may write these keys.',
+      en: 'Use --write-username and --write-password-file to specify an etcd user that may write these keys.',
       zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
     },
   });

@@ -62,6 +62,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     language: terminalLanguage(),
     showAll: options.showAll,
     nowMs: Date.now(),
+    requestedMs: options.time,
     flags: [...undoFlags(options), ...flagWords(options, { destination: ANY_VALUE, kubeTarget: ANY_VALUE })],
   };
   if (options.output === 'table') emitText(steps.renderPlan(result, style));
@@ -101,8 +102,8 @@ export async function openRestorers(
   if (options.encryptionConfig === undefined) return await connectRestorers(options, opened);
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'The keys of --encryption-config are never sent to the restorer service',
-      zh: '--encryption-config 中的密钥不会发送给 restorer',
+      en: '--encryption-config cannot be used with --nats, because encryption keys are never sent to the restorer service',
+      zh: '--encryption-config 不能与 --nats 同时使用：其中的密钥不会发送给 restorer',
     },
     remedy: {
       en: 'Omit --nats, and specify the repository and the etcd endpoints directly.',

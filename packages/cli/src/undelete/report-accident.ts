@@ -7,10 +7,10 @@ const EN = {
   whole: (id: string, parts: number) =>
     `This plan undoes all ${formatCount(parts)} related deletions in the group ${id}.`,
   cutOff:
-    'The revisions after this deletion are not in any readable delta, so MORE KEYS may have been deleted. Use --revision to restore the whole earlier state.',
+    'The revisions after this deletion are not in any readable delta (incremental backup), so MORE KEYS may have been deleted than this plan shows. To restore every key that existed before the deletion, use --revision.',
   left: (id: string, keys: number, first: string) =>
     `${keys === 1 ? `${first} was` : `${formatCount(keys)} other keys, such as ${first}, were`} deleted at about the same time, and will not be restored. To undo all of these deletions, use --deletion ${id}.`,
-  missing: 'These objects are MISSING. Objects that need them will not work until you undelete or create them:',
+  missing: 'These objects are MISSING. Undelete or create them, or the objects that need them will not work:',
   reference: (name: string, by: string) => `  ${name}, needed by ${by}`,
   more: (count: number) => `  ... and ${formatCount(count)} more; --show-all lists all`,
 };

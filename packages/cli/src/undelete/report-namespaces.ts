@@ -6,7 +6,7 @@ const HOLDERS_MAX = 3;
 
 const EN = {
   awaited: (names: string) =>
-    `The namespace ${names} is still being deleted. This plan applies once the deletion has finished.`,
+    `The namespace ${names} is still being deleted. The steps of this plan can run only after the deletion has finished.`,
   skipped: (names: string, keys: number) =>
     `The namespace ${names} is still being deleted, so this plan leaves out its ${formatNumberOf(keys, 'object')}. Run the command again when the deletion has finished.`,
   holder: (object: string, finalizers: string) => `  ${object} blocks the deletion with the finalizer ${finalizers}`,

@@ -22,6 +22,8 @@ export interface ReportStyle {
   nowMs: number;
   /** The flags with which a printed `undelete` reaches the same backups and cluster. */
   flags?: readonly string[];
+  /** The time that the user gave with --time. */
+  requestedMs?: number | undefined;
 }
 
 const ROWS_MAX = 40;
@@ -61,16 +63,23 @@ export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
   const { texts, showAll } = report;
   const { deletions, registryPrefixes = [REGISTRY_PREFIX] } = about;
   const shown = showAll ? (deletions ?? []) : (deletions?.slice(0, DELETIONS_MAX) ?? []);
-  const revision = formatCount(about.revision);
-  const whole = about.isSnapshotEnd === true ? texts.snapshotEnd(revision) : texts.named(when(about, report), revision);
   const hidden = (deletions?.length ?? 0) - shown.length;
   return [
-    ...(deletions === undefined ? [whole] : []),
+    ...(deletions === undefined ? [stateLine(about, report)] : []),
     ...shown.flatMap((deletion) => deletionLines(deletion, report)),
     ...(hidden > 0 ? [texts.moreDeletions(hidden)] : []),
     ...accidentLines(about, report),
     ...(registryPrefixes.join() === REGISTRY_PREFIX ? [] : [texts.registry(registryPrefixes.join(', '))]),
   ].join('\n');
+}
+
+/** Describes a state that was not found by searching for a deletion. Its last change may be much older than the requested time. */
+function stateLine(about: ChosenMoment, report: Report): string {
+  const { texts, requestedMs } = report;
+  const revision = formatCount(about.revision);
+  if (about.isSnapshotEnd === true) return texts.snapshotEnd(revision);
+  if (requestedMs === undefined) return texts.named(when(about, report), revision);
+  return texts.atTime(formatTime(new Date(requestedMs).toISOString()), when(about, report), revision);
 }
 
 function deletionLines(deletion: ReportedDeletion, report: Report): string[] {

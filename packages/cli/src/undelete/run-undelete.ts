@@ -118,8 +118,8 @@ async function printManifests(
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: 'Manifests cannot be printed through the restorer service of a fleet',
-        zh: '无法通过多集群部署的 restorer 输出清单',
+        en: 'Manifests (-o yaml) cannot be printed with --nats',
+        zh: '使用 --nats 时无法输出清单（-o yaml）',
       },
       remedy: {
         en: 'Omit --nats, or view the objects with `etcd-ops get -o yaml`.',
@@ -129,7 +129,10 @@ async function printManifests(
   }
   if ((request.toPrefix ?? request.toNamespace) !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '-o yaml prints objects only under their original names', zh: '-o yaml 只按对象原来的名称输出' },
+      message: {
+        en: '-o yaml cannot print objects under a new prefix or in another namespace',
+        zh: '-o yaml 只按对象原来的名称输出',
+      },
       remedy: {
         en: 'Omit --to-prefix and --to-namespace, or omit -o yaml to write the copies to the cluster.',
         zh: '请去掉 --to-prefix 和 --to-namespace；若要写入副本，请去掉 -o yaml。',
@@ -140,7 +143,12 @@ async function printManifests(
   const backups = backupsOfFlags(options, opened, signal);
   const { moment, keys, generated } = await readManifests(request, { backups, encryption, signal });
   await checkRegistry(moment, true);
-  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
+  const style = {
+    language: terminalLanguage(),
+    showAll: options.showAll,
+    nowMs: Date.now(),
+    requestedMs: options.time,
+  };
   writeStderr(`${renderMoment(moment, style)}\n`);
   await emitManifests(keys, { generated });
 }

@@ -16,7 +16,7 @@ export const undeleteFlags = {
   since: time({
     lineOnly: true,
     conflicts: ['deletion'],
-    en: 'undo all deletions since this time, such as 10m, except routine ones',
+    en: 'undo all deletions since this time, such as 10m, except routine ones like expired leases',
     zh: '撤销该时间（如 10m）之后的所有删除，例行删除除外',
   }),
   plan: boolean({
@@ -25,7 +25,7 @@ export const undeleteFlags = {
     zh: '只显示将恢复的内容，不写入',
   }),
   overwrite: boolean({
-    en: 'also revert keys changed since then',
+    en: 'also revert keys whose values have changed',
     zh: '同时恢复此后被修改过的 key 的原值',
   }),
   toPrefix: text({
@@ -33,7 +33,7 @@ export const undeleteFlags = {
     form: 'verbatim',
     lineOnly: true,
     conflicts: ['to-namespace', 'kubeconfig', 'kube-target'],
-    en: 'restore the keys under this prefix instead; the new prefix replaces that of --prefix; without --prefix, it is prepended to each key',
+    en: 'restore the keys under this new prefix. It replaces the prefix given with --prefix; without --prefix, it is prepended to each key',
     zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
   }),
   toNamespace: text({
@@ -50,7 +50,7 @@ export const undeleteFlags = {
   kubeTarget: text({
     value: 'name',
     lineOnly: true,
-    en: 'with --nats, use this instead of --kubeconfig; the restorer service reads its own file <name>.kubeconfig',
+    en: 'with --nats, replaces --kubeconfig: the restorer service uses the file <name>.kubeconfig on its own host',
     zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
   }),
   generated: boolean({

@@ -15,6 +15,8 @@ const EN = {
     `State to restore: revision ${revision}, from the snapshot. Changes made after the snapshot cannot be restored.`,
   named: (when: string, revision: string) =>
     `State to restore: revision ${revision}, as requested, last changed at ${when}.`,
+  atTime: (requested: string, when: string, revision: string) =>
+    `State to restore: revision ${revision}, for the requested time ${requested}. This revision was written at ${when}.`,
   before: (when: string, revision: string, what: string) =>
     `State to restore: revision ${revision}, at ${when}, just before ${what}.`,
   deletion: {
@@ -22,14 +24,15 @@ const EN = {
       count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, starting with ${first}`,
     series: (count, first) =>
       count === 1 ? `${first} was deleted` : `${keys(count)} were deleted in quick succession, starting with ${first}`,
-    lease: (count, first) => `the end of a lease removed ${keys(count)}, starting with ${first}`,
+    lease: (count, first) => `an expired or revoked lease removed ${keys(count)}, starting with ${first}`,
     object: (count, first) => (count > 1 ? `the deletion of ${first} removed ${keys(count)}` : `${first} was deleted`),
   } satisfies Record<ReportedDeletion['kind'], (count: number, first: string) => string>,
   guessed:
     'The backups have no timestamps for these revisions, so the start of the deletion was estimated. Check the list below.',
   expiredSince: (count: number) =>
-    `Later, the end of a lease removed ${keys(count)}, which does not count as a deletion.`,
-  earlier: 'These earlier deletions will not be undone. To include one of them, add its --revision:',
+    `Later, an expired or revoked lease removed ${keys(count)}. That does not count as a deletion.`,
+  earlier:
+    'These earlier deletions will not be undone. To include one of them, add the --revision that is shown next to it:',
   earlierLine: (when: string, revision: string, what: string) => `  --revision ${revision}: at ${when}, ${what}`,
   moreDeletions: (count: number) => `... and ${formatNumberOf(count, 'other deletion')}; --show-all lists all`,
   registry: (prefixes: string) => `Kubernetes objects are stored under ${prefixes}.`,
@@ -61,14 +64,14 @@ const EN = {
   because: LEFT_OUT as Record<LeftOutReason, string>,
   notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
   hints: {
-    changed: 'Add --overwrite to also revert keys that have been changed since.',
+    changed: 'Add --overwrite to also revert keys whose values have changed.',
     held: 'Running programs may be using these keys for leader election or as locks. Add --leased-keys renew to roll them back too.',
     recreated: 'Add --overwrite to restore the old content of recreated objects.',
     generated: 'Add --generated to also undelete objects that controllers recreate.',
     identity:
-      'To restore the old addresses of a recreated Service, delete the Service, and select this point in time with --revision.',
-    finished: 'A finished Job is restored, and runs again, only if you select it by name, as in job/NAME.',
-    snapshot: 'If your storage system still has a snapshot, import it with a new VolumeSnapshotContent.',
+      'To restore the old addresses of a recreated Service, delete the Service. Then run this command again with --revision and the revision shown above.',
+    finished: 'A finished Job is restored only if you select it by name, as in job/NAME. It then runs again.',
+    snapshot: 'If your storage system still has the volume snapshot, import it with a new VolumeSnapshotContent.',
     'no-owner': 'Add --orphans to undelete objects whose owner no longer exists.',
     'no-definition': 'Undelete the CustomResourceDefinition first, with --kind crd --object-name NAME.',
     outside: 'To undelete the cluster-scoped objects of a Helm release, select them with --kind and --object-name.',
@@ -78,7 +81,7 @@ const EN = {
       'Add --encryption-config FILE so that the owners of encrypted objects can be read, or select these objects with --kind and --object-name. Kubernetes deletes a restored object again if its owner is one of the missing encrypted objects.',
     uninstalled: 'Add --overwrite to restore the old state of the Helm release record.',
     'release-unknown':
-      'Add --encryption-config FILE so that the state of the Helm release can be read, or use a --time before `helm uninstall`.',
+      'Add --encryption-config FILE so that the state of the Helm release can be read, or pass a --time from before `helm uninstall` was run.',
     'address-unknown': 'Add --encryption-config FILE so that the addresses of encrypted Services can be read.',
     'needs-api': 'Add --kubeconfig FILE to also copy Services, Jobs and Pods.',
     encrypted: "Add --encryption-config FILE to provide the API server's encryption keys.",
@@ -90,7 +93,7 @@ const EN = {
   claims: 'Undelete restores PersistentVolumeClaim objects, but not the data on their disks',
   claimData: {
     kept: 'the volume still exists',
-    deleting: 'Kubernetes will delete the volume unless it is retained',
+    deleting: 'Kubernetes will delete the volume unless its reclaim policy is set to Retain',
     gone: 'LOST: the volume was deleted',
     taken: 'LOST: the volume belongs to another claim',
     unbound: 'the claim had no volume',
@@ -118,7 +121,7 @@ const EN = {
   changedAgain: 'another client has overwritten it',
   vanished: {
     container: 'deleted again, together with its namespace or CustomResourceDefinition',
-    owner: 'deleted again, probably by garbage collection because of its owner',
+    owner: 'deleted again, probably by Kubernetes because its owner is gone',
     lease: 'deleted again, because its lease has ended',
     deleted: 'another client has deleted it again',
   } satisfies Record<Vanished, string>,
@@ -131,6 +134,7 @@ const ZH: typeof EN = {
   justNow: '最新备份之后的时间',
   snapshotEnd: (revision) => `恢复到快照中的状态，revision ${revision}。快照之后写入的内容无法找回。`,
   named: (when, revision) => `恢复到所指定的状态：revision ${revision}，最后变更于 ${when}。`,
+  atTime: (requested, when, revision) => `恢复到所指定时间 ${requested} 的状态：revision ${revision}，写入于 ${when}。`,
   before: (when, revision, what) => `恢复到 revision ${revision}，时间为 ${when}，即以下删除发生之前：${what}。`,
   deletion: {
     transaction: (count, first) =>

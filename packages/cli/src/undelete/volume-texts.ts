@@ -8,14 +8,15 @@ const EN = {
   headings: { volume: 'volume', claim: 'claim', policy: 'policy', object: 'object', deletion: 'its deletion' },
   endangered: (count: number) =>
     `URGENT: Kubernetes is about to delete ${formatNumberOf(count, 'volume')}, including the data. Setting the reclaim policy to Retain prevents this.`,
-  byHand: 'Without --plan, this command sets the reclaim policy first. To set it by hand, run this now:',
+  byHand:
+    'Without --plan, this command sets the reclaim policy before any other step. To set it by hand, run this now:',
   kept: 'These volumes have the reclaim policy Retain, which protects their disks',
   question: (count: number) =>
     `The reclaim policy of ${formatNumberOf(count, 'volume')} will be set to Retain now, before the remaining steps are planned.`,
   state: {
     endangered: (name: string) => `${name} could NOT be protected: Kubernetes will delete it, including its data.`,
     kept: (name: string, policy: string) =>
-      `${name} is protected by the reclaim policy Retain. The policy is reset to ${policy} when a run of this command finds the volume bound to its claim.`,
+      `${name} is protected by the reclaim policy Retain. Once the volume is bound to its claim, run this command again to reset the policy to ${policy}.`,
     bound: (name: string, policy: string) =>
       `${name} is bound to its claim, and has the reclaim policy ${policy} again.`,
     lost: (name: string) => `${name} is LOST: Kubernetes has deleted it.`,
@@ -23,7 +24,7 @@ const EN = {
   staysKept: (name: string, isBound: boolean) =>
     `${name} is ${isBound ? 'bound to its claim, and ' : ''}protected by the reclaim policy Retain.`,
   wasReleased: (names: string) =>
-    `Kubernetes had already released ${names}, so a provisioner may have begun to delete the disk. Check it in your storage system.`,
+    `Kubernetes had already released ${names}, so a provisioner may have begun to delete the disk. Check the disk in your storage system.`,
   pending: 'Deletions that have not finished yet',
   action: {
     cancel: 'will be cancelled',
@@ -34,7 +35,7 @@ const EN = {
   } satisfies Record<Action, string>,
   lostOwner: (owner: string) => `its owner ${owner} is gone, so cancelling also needs --orphans`,
   cancelHint:
-    'Add --cancel-deletion to cancel these deletions, which requires access to etcd. --yes alone does not cancel them.',
+    'Add --cancel-deletion to cancel these deletions. That flag needs direct access to etcd. --yes alone does not cancel them.',
   cancelQuestion: (names: string) =>
     `The deletion of ${names} can be cancelled by writing directly to etcd. Kubernetes itself offers no way to do that.`,
   awaitClaims: (count: number) =>
