@@ -16,7 +16,7 @@ test('an empty snapshot is called empty, its path and reason are told once, and 
   const { printed, error } = await tryCommand(importCommand, ...files, '--bucket', dir.file('store'));
   expect(error).toMatchObject({ code: 'OBJECT_DAMAGED' });
   const said = `${printed}\n${describeError(error)}`;
-  expect(said).toContain('Imported 1 full');
+  expect(said).toContain('Imported 1 full snapshot and 0 deltas with 0 changes into');
   expect(said.split(empty)).toHaveLength(2);
   expect(said.match(/is empty/g)).toHaveLength(1);
 });

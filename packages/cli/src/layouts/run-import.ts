@@ -158,8 +158,8 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
     emitText(
       [
         ownText({
-          en: `Imported ${imported.en} of ${formatNumberOf(rows, 'row')} into ${clusterName} in ${store.description}${was}`,
-          zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 行${was}`,
+          en: `Imported ${imported.en} with ${formatNumberOf(rows, 'change')} into ${clusterName} in ${store.description}${was}`,
+          zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 个变更${was}`,
         }),
         ...damaged.map(({ key, problem }) =>
           ownText({
