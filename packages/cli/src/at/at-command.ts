@@ -18,7 +18,7 @@ const atFlags = {
       en: 'the installed etcd closest to the version of the backup',
       zh: '已安装且与备份版本最接近的 etcd',
     },
-    en: 'the etcd that is started for etcdctl',
+    en: 'the etcd binary to start when the program is etcdctl',
     zh: '为 etcdctl 启动的 etcd',
   }),
   ...fileSourceFlags,

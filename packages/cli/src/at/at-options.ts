@@ -31,7 +31,10 @@ export async function withMomentWord(options: AtOptions, typed: string | undefin
   if (word.kind === 'latest') return options;
   if (word.kind === 'snapshot') return { ...options, snapshot: word.key };
   if (word.kind === 'live') {
-    const message = { en: '`at` shows only states that are in the backups', zh: '`at` 只显示备份中的状态' };
+    const message = {
+      en: '`at` shows only states that are in the backups, not the running cluster',
+      zh: '`at` 只显示备份中的状态',
+    };
     const remedy = {
       en: 'Use `latest` for the newest backup. To access the running cluster, run the program without etcd-ops.',
       zh: '最新的备份请写 latest；要访问运行中的集群，请直接运行该程序。',

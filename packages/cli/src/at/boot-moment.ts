@@ -26,7 +26,7 @@ export async function bootMoment(
 ): ReturnType<typeof bootRestore> {
   if ('restorers' in context) {
     const message = {
-      en: 'etcdctl needs a restored copy on this host, but with --nats only the restorer services can read the backups',
+      en: 'etcdctl cannot be run with --nats. It needs a restored copy on this host, but with --nats, the backups are read by a remote service',
       zh: 'etcdctl 需要在本机恢复，而使用 --nats 时只有 restorer 读取备份',
     };
     const remedy = {

@@ -27,7 +27,7 @@ export async function findKubernetes(
   if (first === undefined) {
     return {
       message: {
-        en: 'This etcd contained no Kubernetes data at that point in time',
+        en: 'This etcd contained no Kubernetes data at the selected point in time',
         zh: '该时间点此 etcd 中没有 Kubernetes 数据',
       },
       remedy: {

@@ -95,7 +95,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   // Other shells have no hook before the prompt, and dash cannot list its functions, so the guard function cannot work there. These shells
   // are therefore started without start-up files, and their `.` command is blocked.
   const refusal = ownText({
-    en: 'etcd-ops: sourcing a file could connect this shell to the running cluster. Use bash, zsh or fish, or force it with: command . FILE',
+    en: 'etcd-ops: the file was not sourced, because it could connect this shell to the running cluster. Use bash, zsh or fish, or source it anyway with: command . FILE',
     zh: 'etcd-ops: 文件可能使此 shell 访问运行中的集群。请改用 bash、zsh 或 fish；若仍要读取，请执行：command . FILE',
   });
   const lock = [

@@ -34,15 +34,15 @@ export const checkFlags = {
   }),
   versions: boolean({
     default: true,
-    en: 'list all object versions in the bucket, to detect changes that others made; turn off with --no-versions',
+    en: 'list all object versions in the bucket, to detect backups that someone else deleted or replaced; turn off with --no-versions',
     zh: '在 bucket 的历史版本中查找他人的改动（需列出全部版本）；--no-versions 则跳过',
   }),
   changesSince: time({
-    en: 'ignore changes that others made to the bucket before this time',
+    en: 'do not report backups that someone else deleted or replaced before this time',
     zh: '只报告该时间点之后他人的改动，此前的改动视为已知',
   }),
   deletions: boolean({
-    en: 'fail while an alarm about deleted keys is open; the alarm closes when the pin that keeps the backup from before the deletion is removed or expires',
+    en: 'fail while an alarm about deleted keys is open. Each alarm has a pin, which protects the backup from before the deletion. The alarm closes when that pin is removed or expires',
     zh: '存在删除告警所建的固定点时失败',
   }),
   recovery: boolean({
@@ -53,7 +53,7 @@ export const checkFlags = {
   ...sshFlags,
   ssh: {
     ...sshFlags.ssh,
-    en: 'with --recovery: the SSH logins of the etcd hosts, unless init has saved them',
+    en: 'with --recovery: the SSH logins of the etcd hosts; not needed if `init` has saved them',
     zh: '配合 --recovery：各主机；init 已保存时无需给出',
   },
   strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),

@@ -19,7 +19,7 @@ const checkSchema = z.object({
   ),
   problems: z
     .array(describedProblemSchema)
-    .describe('the problems, most urgent first; the exit code depends on the field `findings`'),
+    .describe('the problems, most urgent first; the exit code depends on the field `findings`, not on this list'),
   invariants: invariantsSchema,
 });
 

@@ -31,7 +31,7 @@ export const compactFlags = {
   tempDir: directory({
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
     defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-    en: 'temporary directory; needs twice as much free space as the size of the database',
+    en: 'temporary directory; needs free space of twice the database size',
     zh: '临时目录所在位置；需要两倍数据库大小的空间',
   }),
   ...packingFlags,
@@ -47,8 +47,8 @@ export const compactFlags = {
   initialClusterToken: unneeded(NO_MEMBER),
   initialAdvertisePeerUrls: unneeded(NO_MEMBER),
   skipHashCheck: unneeded({ en: 'compact always verifies the backups', zh: '合并时始终校验' }),
-  maxFetchers: unneeded({ en: 'deltas are prefetched automatically', zh: '增量备份按需预取' }),
-  defrag: unneeded({ en: 'the new file never has free pages', zh: '新文件没有碎片' }),
+  maxFetchers: unneeded({ en: 'compact chooses the number of parallel downloads itself', zh: '增量备份按需预取' }),
+  defrag: unneeded({ en: 'the new full snapshot is always defragmented', zh: '新文件没有碎片' }),
   ...autoCompactionFlags,
   ...embedded,
 };

@@ -40,13 +40,13 @@ export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, giv
     const [key] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];
     if (key === undefined || given['output'] === 'json') return;
     return say({
-      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. Run copy to list all damaged objects.`,
+      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. Run \`etcd-ops copy\` to list all damaged objects.`,
       zh: `警告：异地复制跳过了 ${key}，它在其中一个存储中已损坏。copy 命令会列出所有此类对象。`,
     });
   }
   if (given['output'] !== 'json' || !isBackup) {
     say({
-      en: 'WARNING: This change has only reached the primary store. The daemon copies it to the off-site store later, or you can run copy.',
+      en: 'WARNING: This change has only reached the primary store. The daemon copies it to the off-site store later. To copy it now, run `etcd-ops copy`.',
       zh: '警告：目前只有主存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
     });
   }

@@ -19,13 +19,13 @@ export const copyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['newest', 'since'],
-    en: 'only this full snapshot and the deltas after it; you can also name a pin to select its full snapshot',
+    en: 'only this full snapshot and the deltas after it; the name of a pin (a point in time that is protected from deletion) selects the full snapshot that the pin needs',
     zh: '只复制该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   newest: boolean({
     section: 'point',
     conflicts: ['snapshot', 'since'],
-    en: 'only the newest chain',
+    en: 'only the newest full snapshot and its deltas',
     zh: '只复制恢复最新状态所用的链',
   }),
   allowOlder: boolean({ section: 'point', conflicts: ['snapshot', 'since'], ...OLDER_WILL_DO }),
@@ -37,7 +37,7 @@ export const copyFlags = {
   }),
   pins: boolean({
     default: true,
-    en: 'also copy pins when the whole repository is copied',
+    en: 'when all backups are copied, also copy the pins that protect them from deletion',
     zh: '复制整个仓库时同时复制 pin',
   }),
   keptOnly: boolean({

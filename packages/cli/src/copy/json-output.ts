@@ -10,7 +10,7 @@ const copySchema = z.object({
   damaged: z.array(z.object({ key: z.string(), reason: z.string() })),
   incomplete: z.array(z.object({ key: z.string(), missing: z.string(), bytes: z.int(), modifiedAtMs: z.number() })),
   differing: z.array(z.string().describe('the target has an object with this name but different content')),
-  gone: z.array(z.string().describe('removed during the copy')),
+  gone: z.array(z.string().describe('an object that was deleted from the source during the copy')),
   foreign: z.int(),
   warnings: z.array(z.string()),
   holdProblem: z

@@ -35,7 +35,7 @@ export async function reachTarget(
     if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw ofTarget(failure);
     const { en, zh } = failureLine(failure);
     say({
-      en: `The target cannot be accessed with the saved settings, so the provider's defaults are tried instead: ${en}`,
+      en: `The target store cannot be accessed with the connection settings that \`init\` saved, so the storage provider's defaults are tried instead. The error was: ${en}`,
       zh: `已保存的设置无法访问目标，因此改用提供商的默认设置：${zh}`,
     });
   }

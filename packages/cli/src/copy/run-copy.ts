@@ -186,7 +186,7 @@ function render(
       ),
     ...incomplete.slice(0, SHOWN_MAX).map(({ key, missing }) =>
       ownText({
-        en: `its ${missing} is missing, not copied: ${key}`,
+        en: `incomplete full snapshot (its ${missing} is missing), not copied: ${key}`,
         zh: `缺少${missing === 'data' ? '数据' : '清单'}，未复制：${key}`,
       }),
     ),
@@ -208,7 +208,7 @@ function render(
   if (holdProblem !== undefined) {
     lines.push(
       ownText({
-        en: `the source could not be marked as in use (${holdProblem}), so garbage collection may delete old backups during the copy, once their grace period has ended`,
+        en: `the source backups could not be marked as in use (${holdProblem}). Garbage collection may therefore delete expired backups while they are being copied`,
         zh: `无法在源端登记占用（${holdProblem}）：复制期间只有保留策略的宽限期保护这些对象`,
       }),
     );

@@ -30,7 +30,7 @@ export function emitFull(
   const restore = command('restore', '--snapshot', name, '--data-dir', 'restored');
   emitText(
     ownText({
-      en: `This backup is pinned as ${name} until ${end}.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
+      en: `This backup is pinned as ${name} until ${end}. Retention does not delete a pinned backup.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
       zh: `已固定为 ${name}，保留至 ${end}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
     }),
   );

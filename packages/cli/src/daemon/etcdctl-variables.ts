@@ -155,7 +155,7 @@ async function selectCompatibleValues(
   if (recorded === undefined || recorded.tls !== undefined) return { used: found, reason: NO_REASON };
   const used = Object.fromEntries(Object.entries(found).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)));
   const reason = {
-    en: `${clusterName} has been backed up without certificates so far. To use certificates, add --cacert, --cert and --key`,
+    en: `${clusterName} has been backed up without TLS certificates so far. To connect to etcd with certificates, add --cacert, --cert and --key`,
     zh: `${clusterName} 此前未使用证书备份；如需使用，请给出 --cacert、--cert 与 --key`,
   };
   return { used, reason };

@@ -31,7 +31,7 @@ export async function passwordFileOf(
         zh: '同时给出了 --etcd-password 与 --etcd-password-file',
       },
       remedy: {
-        en: 'Omit --etcd-password: a file keeps the password out of the process list.',
+        en: 'Omit --etcd-password and use the password file, which keeps the password out of the process list.',
         zh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。',
       },
     });

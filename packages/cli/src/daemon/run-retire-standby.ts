@@ -26,7 +26,7 @@ export async function runRetireStandby(options: RepositoryOptions, host: string)
   await retireStandby(store, cluster, host);
   emitText(
     ownText({
-      en: `The standby on ${host} is retired. If a daemon still runs on that host, it will register again.`,
+      en: `The standby on ${host} is retired. It is no longer reported as missing. If a daemon still runs on that host, it will register as a standby again.`,
       zh: `已注销 ${host} 上的备用守护进程。若该处仍有守护进程运行，它会重新登记。`,
     }),
   );

@@ -30,7 +30,7 @@ export const serviceCommand = defineCommand({
     },
     {
       command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service scheduler',
-      en: 'a scheduler, which starts the tasks',
+      en: 'a scheduler, which starts backups and maintenance',
       zh: '运行一个 scheduler，由它发起任务',
     },
   ],

@@ -37,7 +37,7 @@ export const backupSettingFlags = {
       en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
       zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
     },
-    en: 'data directory of the private NATS server',
+    en: 'data directory of the built-in NATS server',
     zh: '内置 NATS 的数据目录',
   }),
 };
@@ -48,7 +48,7 @@ export const snapshotFlags = {
     zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
   }),
   likeDaemon: boolean({
-    en: 'add one full snapshot to existing backups; finds the backups as `status` does, and reuses their compression and those of their public keys that can be confirmed',
+    en: 'add one full snapshot to existing backups, which are found as `status` finds them. The snapshot uses the same compression. It is encrypted to the same public keys, except keys that this machine cannot confirm as yours',
     zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
     notInFile: true,
   }),
@@ -66,7 +66,7 @@ export const snapshotFlags = {
   }),
   retireStandby: text({
     value: 'host',
-    en: 'stop reporting the standby on this host as missing, and exit',
+    en: 'stop reporting the standby daemon on the given host as missing, and exit',
     zh: '不再报告该主机的备用守护进程未运行，然后退出',
     notInFile: true,
   }),

@@ -10,7 +10,7 @@ export const deletedFlags = {
   showAll: boolean({ en: 'list every deletion in a group of related deletions', zh: '列出一组相关删除中的每一次删除' }),
   routine: boolean({
     aliases: ['all'],
-    en: 'also list routine deletions: expired leases, Kubernetes events, and pods that controllers replace; this reads every delta in the time range',
+    en: 'also list routine deletions: expired leases, Kubernetes events, and pods that controllers replace; this reads every incremental backup in the time range',
     zh: '同时列出租约过期、事件以及由控制器替换的 Pod；需要读取该时段的全部增量备份',
   }),
   limit: count({

@@ -23,18 +23,19 @@ const EN = {
   partly: (back: string, of: string) => `${back} of ${of}`,
   routine: 'routine',
   expired: 'lease expired',
-  notRestorable: 'the earlier state is not in the backups',
+  notRestorable: 'the state before the deletion is not in the backups',
   pinned: 'pinned',
   withNotes: (what: string, notes: readonly string[]) => `${what} (${notes.join('; ')})`,
   none: (since: string, until: string) => `No deletion was found between ${since} and the newest backup (${until}).`,
   span: (shown: number, total: number, since: string, until: string) =>
     `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} between ${since} and the newest backup (${until}).`,
   moreParts: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
-  otherParts: (count: number) => `... and ${formatCount(count)} outside of this list`,
+  otherParts: (count: number) =>
+    `... and ${formatCount(count)} more in this group, outside the selected keys or time range`,
   more: 'Use --limit 0 to list all deletions.',
   hidden: 'Use --since 7d to look further back, or --routine to include expired leases, events and replaced pods.',
   gap: (first: string, last: string) =>
-    `UNKNOWN: deletions in revisions ${first} to ${last} cannot be listed, because no readable delta contains these revisions.`,
+    `UNKNOWN: deletions in revisions ${first} to ${last} cannot be listed, because no readable delta (incremental backup) contains these revisions.`,
   undo: (command: string) => `To undo a deletion: ${command}`,
 };
 

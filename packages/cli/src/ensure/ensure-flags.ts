@@ -20,7 +20,7 @@ export const ensureFlags = {
     zh: '既无数据也无备份时允许 etcd 新建集群',
   }),
   allowOlder: boolean({
-    en: 'accept an older state if the newest cannot be restored because objects are missing or damaged',
+    en: 'restore an older state if missing or damaged backup files prevent a restore of the newest state',
     zh: '即使中间的备份缺失或损坏、较新的备份无法恢复，也恢复到仍可恢复的最新 revision',
   }),
   allMembersLost: boolean({
@@ -47,7 +47,7 @@ export const ensureFlags = {
   initialClusterState: choice(['new', 'existing'], {
     section: 'member',
     default: 'new',
-    en: 'as in etcd; with `existing`, an empty directory stays empty, for a new member that joins a running cluster',
+    en: 'as in etcd; with `existing`, an empty data directory is not restored, so that a new member can join a running cluster',
     zh: '与 etcd 的同名参数相同；existing：空目录保持为空，用于加入运行中集群的新成员',
   }),
   ...memberFlags,

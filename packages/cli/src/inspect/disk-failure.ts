@@ -6,7 +6,7 @@ export function asDiskFailure(thrown: unknown, path: string): unknown {
   if (isEtcdOpsError(error) || !(error instanceof Error) || !('syscall' in error)) return error;
   return new EtcdOpsError('DISK_FAILED', {
     message: { en: `${path} cannot be read`, zh: `无法读取 ${path}` },
-    remedy: { en: 'Check its permissions, and the disk.', zh: '请检查其权限以及磁盘。' },
+    remedy: { en: 'Check the permissions of that path, and check the disk for errors.', zh: '请检查其权限以及磁盘。' },
     cause: error,
   });
 }

@@ -85,7 +85,7 @@ function requireStoppedDataDir(state: InspectedMember['state'], dataDir: string)
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `${who} has ${state.path} open, so the data may be incomplete if it is read now`,
+        en: `${who} has ${state.path} open, so the file cannot be read consistently`,
         zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
       },
       remedy: {

@@ -5,7 +5,7 @@ const anything = z.object({
   kind: z
     .string()
     .describe('full, delta, manifest, cluster record, timeline record, wal, raft snapshot or data directory'),
-  sound: z.boolean().describe('if false, the exit code is not 0'),
+  sound: z.boolean().describe('true if no damage was found; if false, the exit code is not 0'),
   bytes: z.int(),
   warnings: z.array(z.string()),
   damages: z.array(
@@ -65,7 +65,11 @@ const database = z.object({
 });
 
 const full = z.object({
-  trailingHash: z.string().describe('right: the SHA-256 appended by snapshot save matches; absent: a copied db'),
+  trailingHash: z
+    .string()
+    .describe(
+      '`right`: the SHA-256 that `etcdctl snapshot save` appends is correct; `absent`: the file has no such checksum, as in a copied db file',
+    ),
   manifest: z
     .string()
     .describe(
@@ -118,8 +122,8 @@ const wal = z.object({
   segments: z.int(),
   logBytes: z.int(),
   entries: z.int().describe('including overwritten entries'),
-  firstIndex: z.int().describe('the first index of the range of entries that has no gap'),
-  lastIndex: z.int().describe('the last index of the range of entries that has no gap'),
+  firstIndex: z.int().describe('the raft index at which the consecutive log entries begin'),
+  lastIndex: z.int().describe('the raft index at which the consecutive log entries end'),
   term: z.int(),
   commit: z.int(),
   configChanges: z.int(),

@@ -162,7 +162,7 @@ async function checkSizeAndHash(
 function checkRevisions(path: string, { info }: InspectedStore, manifest: FullManifest): void {
   if (info.revision === manifest.revision && info.compactRevision === manifest.compactRevision) return;
   throw damagedObject(
-    `${path} is at revision ${info.revision}, compacted at ${info.compactRevision}; its manifest says ${manifest.revision}, ${manifest.compactRevision}`,
+    `${path} is at revision ${info.revision}, compacted at ${info.compactRevision}; its manifest says revision ${manifest.revision}, compacted at ${manifest.compactRevision}`,
   );
 }
 

@@ -115,7 +115,7 @@ export function checkHashRange(
   if (compactRevision === undefined || (compactRevision >= info.compactRevision && compactRevision <= revision)) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)} (the compact revision of ${path}) and the hashed revision ${revision}`,
+      en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)} (the compact revision of ${path}) and ${revision} (the revision to hash)`,
       zh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间`,
     },
     remedy: {

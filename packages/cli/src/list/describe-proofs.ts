@@ -28,7 +28,7 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const to = Math.max(...chains(timeline).map((chain) => chain.to));
   const { proven, restoreMs } = proofs;
   const unproven = hasUnreadableProof(proofs.listed)
-    ? { en: 'test restore unknown (its record cannot be read)', zh: '恢复测试结果未知（其记录无法读取）' }
+    ? { en: 'test restore unknown (the record of its result cannot be read)', zh: '恢复测试结果未知（其记录无法读取）' }
     : { en: 'no successful test restore yet', zh: '尚无通过的恢复测试' };
   const parts = [
     ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
@@ -44,7 +44,7 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   ];
   const isOlder = proven !== undefined && proven.record.timeline !== timeline.timeline;
   return [
-    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (the test restore was of timeline ${proven.record.timeline})`, zh: `（恢复测试针对的是时间线 ${proven.record.timeline}）` }) : ''}`,
+    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (the test restore was of timeline ${proven.record.timeline}, an earlier history of the cluster)`, zh: `（恢复测试针对的是时间线 ${proven.record.timeline}）` }) : ''}`,
     ...failedOf(proofs).map(({ proof, full, problem, provedAt, damaged }) => {
       if (damaged !== undefined) {
         return ownText({

@@ -14,7 +14,7 @@ export const infoCommand = defineCommand({
   task: 'look',
   summary: { en: 'summarise the repository, or describe one backup file', zh: '查看一个全量或增量备份，或仓库概况' },
   description: {
-    en: 'Describes a full snapshot, its manifest, or a delta. Pass the object name or its last part. Without an argument, it summarises the repository. It needs only the store.',
+    en: 'Describes a full snapshot, its manifest, or a delta. Pass the object name, with or without its directories. Without an argument, it summarises the repository. It needs only the store.',
     zh: '显示一个全量备份（或其清单）或增量备份的信息，用键名或其最后一段指定；不指定则显示仓库概况。只读取存储。',
   },
   argument: {

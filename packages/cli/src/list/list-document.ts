@@ -70,7 +70,9 @@ export const listSchema = z.object({
           codec: z.string(),
           stale: z
             .boolean()
-            .describe('true: from a member without quorum; acknowledged writes may be missing')
+            .describe(
+              'true: the snapshot was taken from a member without quorum, so acknowledged writes may be missing',
+            )
             .optional(),
           superseded: z
             .boolean()

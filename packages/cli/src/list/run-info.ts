@@ -95,7 +95,7 @@ async function objectFacts(
         zh: `${half.key} 只是全量备份的一半：缺少其 ${half.missing}`,
       },
       remedy: {
-        en: 'Its upload is still running, or was interrupted. If it was interrupted, garbage collection deletes the object later.',
+        en: 'The upload of this snapshot is still running, or was interrupted. Garbage collection deletes an interrupted upload later.',
         zh: '上传仍在进行或已中断；垃圾回收稍后会删除它。',
       },
     });

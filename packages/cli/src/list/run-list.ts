@@ -129,7 +129,7 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
 function foreignLines({ layout }: ForeignRepository): string[] {
   return [
     ownText({
-      en: `Written by ${LAYOUT_NAMES[layout].en}; listed by object names only. Full snapshots may also contain older revisions.`,
+      en: `Written by ${LAYOUT_NAMES[layout].en}; listed by object names only, without reading the files. The full snapshots may also contain revisions older than those listed.`,
       zh: `由 ${LAYOUT_NAMES[layout].zh} 写入；仅按对象名称列出。全量备份中可能还有更早的 revision。`,
     }),
     '',

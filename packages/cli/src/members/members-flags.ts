@@ -18,7 +18,7 @@ const changeFlags = {
   }),
   plan: boolean({
     aliases: ['dry-run'],
-    en: 'show the steps, and their effect on the quorum',
+    en: 'only show the steps, and their effect on the quorum',
     zh: '只显示将要做的事及其对法定人数的影响',
     notInFile: true,
   }),
@@ -46,7 +46,7 @@ export const membersFlags = {
   hash: choice(['auto', 'always', 'never'], {
     default: 'auto',
     bare: 'always',
-    en: "compare the members' data by HashKV; writes are blocked during the comparison. `auto` skips the comparison for databases above 100 MB and with --watch, but always compares for add and promote",
+    en: "compare the members' data by HashKV; writes are blocked during the comparison. `auto` skips the comparison with --watch and for databases above 100 MB, except in `members add` and `members promote`",
     zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch，但 add 和 promote 总会比较',
   }),
   ...changeFlags,

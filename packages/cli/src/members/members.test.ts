@@ -65,7 +65,9 @@ describe('the table', () => {
   });
 
   test('says so when a fleet has no such cluster', () => {
-    expect(renderMembers([], { language: 'en' })).toBe('No cluster is managed, or none has these labels.');
+    expect(renderMembers([], { language: 'en' })).toBe(
+      'No cluster was found. Either no cluster is configured, or none has the given labels.',
+    );
   });
 
   test('a cluster that does not answer has a row, and only its failure further below', () => {

@@ -24,7 +24,7 @@ const SENTENCES: Readonly<Record<Step, (name: string) => LocalizedText>> = {
   }),
   update: (name) => ({ en: `Change the peer URLs of ${name}.`, zh: `修改 ${name} 的 peer URL。` }),
   'move-leader': (name) => ({ en: `Make ${name} the leader.`, zh: `让 ${name} 成为 leader。` }),
-  compare: () => ({ en: 'Compare the member with the backups.', zh: '将该成员与备份比较。' }),
+  compare: () => ({ en: 'Compare the data of the member with the backups.', zh: '将该成员与备份比较。' }),
   disarm: () => ({ en: 'Disarm the CORRUPT alarm if the data matches.', zh: '若数据一致，则解除 CORRUPT 告警。' }),
 };
 

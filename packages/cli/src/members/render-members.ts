@@ -35,7 +35,7 @@ const ROLES: Readonly<Record<Role, LocalizedText>> = {
 const UNKNOWN_ROLE: LocalizedText = { en: 'unknown', zh: '未知' };
 
 const NO_CLUSTER: LocalizedText = {
-  en: 'No cluster is managed, or none has these labels.',
+  en: 'No cluster was found. Either no cluster is configured, or none has the given labels.',
   zh: '没有受管理的集群，或没有集群带有这些标签。',
 };
 

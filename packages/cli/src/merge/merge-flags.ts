@@ -19,7 +19,7 @@ export const mergeFlags = {
   maxBytes: bytes({
     default: 512 * 1024 * 1024,
     defaultText: { en: '512Mi', zh: '512Mi' },
-    en: 'skip a window if its deltas are larger than this in total',
+    en: 'skip a time window if its deltas are larger than this in total',
     zh: '增量备份超过该字节数的窗口不合并',
   }),
   dryRun: boolean({ en: 'show what would be merged', zh: '只显示将要合并的内容' }),

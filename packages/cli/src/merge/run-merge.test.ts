@@ -16,7 +16,7 @@ test('merge and compact only add objects, and never store in clear what is encry
   const before = await keysIn(repository);
 
   await typeCommand(mergeCommand, '--dry-run', ...flags);
-  await expect(typeCommand(mergeCommand, '--settle', '36500d', ...flags)).rejects.toThrow('no completed window');
+  await expect(typeCommand(mergeCommand, '--settle', '36500d', ...flags)).rejects.toThrow('no completed time window');
   expect(await keysIn(repository)).toEqual(before);
 
   await typeCommand(mergeCommand, ...encrypted);

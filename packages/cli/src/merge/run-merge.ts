@@ -38,7 +38,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   if (jobs.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: {
-        en: `${options.clusterName} has no completed window with more than one delta`,
+        en: `${options.clusterName} has no completed time window with more than one delta (incremental backup) to merge`,
         zh: `${options.clusterName} 没有包含多个增量的已结束时间窗口`,
       },
     });

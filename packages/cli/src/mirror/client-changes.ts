@@ -15,11 +15,11 @@ export function describeChanges(changes: ClientChanges, language: Language): str
       zh: `- key：原先以 "${prefix}" 开头的，现以 "${toPrefix}" 开头`,
     },
     {
-      en: `- revisions: the target has different revision numbers, so clients that have saved a revision must read their data again. Start watches at revision ${watchFrom}, which follows revision ${sourceRevision} of the source`,
+      en: `- revisions: the target has different revision numbers, so clients that have saved a revision must read their data again. Start watches at revision ${watchFrom} of the target, which follows revision ${sourceRevision} of the source`,
       zh: `- revision：两边的 revision 不同。保存了 revision 的客户端必须重新读取；请从 ${watchFrom} 开始 watch，它紧接源的 revision ${sourceRevision}`,
     },
     leases > 0 && {
-      en: `- leases (${leases}): the leases have new IDs, and are no longer renewed. The first one expires within ${leaseSecondsMin} s, and its keys are then deleted, so clients must register again`,
+      en: `- leases (${leases}): the leases have new IDs, and are no longer renewed. The first one expires within ${leaseSecondsMin} s, and its keys are then deleted. Clients must create their leases and keys again`,
       zh: `- 租约：${leases} 个租约的 ID 已改变，且不再续期：最早的将在 ${leaseSecondsMin} 秒内连同其 key 一起过期。相关客户端必须重新注册`,
     },
     isKubernetes

@@ -73,7 +73,7 @@ async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Pr
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);
   if (only === cluster || others.length > 0) return cluster;
-  say({ en: `Using the mirror ${only}, the only one at the target`, zh: `使用镜像 ${only}（目标中唯一的镜像）` });
+  say({ en: `Using the mirror ${only}, the only one at the target etcd`, zh: `使用镜像 ${only}（目标中唯一的镜像）` });
   return only;
 }
 
@@ -82,6 +82,6 @@ function targetDiffersError(count: number): EtcdOpsError {
     message: `The target differs from the source in ${formatNumberOf(count, 'key')}`,
     facts: { ofMirror: 'differs', count },
     remedy:
-      'Run `etcd-ops mirror compare --repair` to copy these keys again. The repair also applies any changes that were skipped.',
+      'Run `etcd-ops mirror compare --repair` to copy these keys again. The repair also applies any changes that you skipped with `mirror skip`.',
   });
 }

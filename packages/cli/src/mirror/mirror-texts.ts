@@ -31,7 +31,7 @@ const EN = {
   /** The explanation and the remedy for each reason why a mirror is not making progress. */
   reasons: {
     'foreign-write': [
-      'another client wrote to the mirrored key range',
+      'another client wrote to the mirrored key range in the target',
       'start the mirror with --replace, which restores the values from the source',
     ],
     'not-running': [
@@ -47,8 +47,8 @@ const EN = {
       "check the source cluster, the daemon that backs it up, and the mirror's log",
     ],
     'older-version': [
-      "the mirror's position was written by an older etcd-ops version, which does not report whether the mirror is running",
-      'check whether the mirror process is running, or upgrade its etcd-ops',
+      'the mirror was last run by an older etcd-ops version, which does not report whether the mirror is running',
+      'check whether the mirror process is running, or upgrade etcd-ops on the host that runs it',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,
   differences: { missing: 'missing', extra: 'extra', value: 'value', lease: 'lease' },

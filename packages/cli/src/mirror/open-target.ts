@@ -23,7 +23,7 @@ export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal
   if (toEndpoints === undefined) {
     throw new UsageError([
       {
-        message: { en: 'No target was specified', zh: '没有给出目标 etcd' },
+        message: { en: 'No target etcd was specified', zh: '没有给出目标 etcd' },
         remedy: {
           en: 'Use --to-endpoints to specify the etcd to write to.',
           zh: '请用 --to-endpoints 指定要写入的 etcd。',

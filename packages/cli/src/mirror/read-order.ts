@@ -78,7 +78,7 @@ function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
   if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
   if (revisions.length === 0 && prefix !== undefined) return { kind: 'skip-deletions', prefix };
   throw usage(
-    { en: 'skip needs a revision, or --deletions-below', zh: 'skip 需要一个 revision 或 --deletions-below' },
+    { en: 'mirror skip needs a revision, or --deletions-below', zh: 'skip 需要一个 revision 或 --deletions-below' },
     {
       en: 'For example, run `mirror skip 184467` or `mirror skip --deletions-below /config/`. To find the revision, use `etcd-ops history`.',
       zh: '请写 `mirror skip 184467` 或 `mirror skip --deletions-below /config/`；`etcd-ops history` 可查看 revision。',
@@ -91,7 +91,7 @@ function namedRevisions({ revision, time, snapshot }: OrderFlags, words: readonl
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
   if ((revision ?? time ?? snapshot) !== undefined) {
     throw usage(
-      { en: 'Two points in time were specified', zh: '给出了两个时间点' },
+      { en: 'Two points in time were specified, one as an argument and one with a flag', zh: '给出了两个时间点' },
       { en: `Remove either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
     );
   }

@@ -34,7 +34,7 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${options.fromFile} is a ${kind}, and keys cannot be read from such a file alone`,
+        en: `${options.fromFile} is a ${kind}, which is not a complete database, so keys cannot be read from it`,
         zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
       },
       remedy: {
@@ -59,7 +59,7 @@ async function databaseOf(dataDir: string, tempDir: string | undefined, { signal
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
-        en: `${who} has ${state.path} open, so the data may be incomplete if it is read now`,
+        en: `${who} has ${state.path} open, so the file cannot be read consistently`,
         zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
       },
       remedy: {

@@ -44,7 +44,7 @@ export class DecryptedValues {
           zh: `--encryption-config 中没有密钥能解密 ${formatCount(count)} 个值，如 ${first}`,
         },
         remedy: {
-          en: 'If the keys were rotated, add the old file with a second --encryption-config. Values that are encrypted with KMS can only be decrypted by the API server.',
+          en: 'If the encryption keys were rotated, add the old configuration file with a second --encryption-config. Values that are encrypted with KMS can only be decrypted by the API server.',
           zh: '密钥轮换后，请再用一个 --encryption-config 提供旧文件。KMS 加密的值只有 API server 能解密。',
         },
       },

@@ -67,7 +67,10 @@ export const diffCommand = defineCommand({
 
 function diffUses({ options, words }: CallView<OptionsOf<typeof diffFlags>>): Uses {
   if (isOn(options, 'kubeconfig')) {
-    const because = { en: 'with --kubeconfig, the API server is read', zh: '使用 --kubeconfig 时读取的是 API server' };
+    const because = {
+      en: 'with --kubeconfig, the API server is read instead of etcd',
+      zh: '使用 --kubeconfig 时读取的是 API server',
+    };
     return readsMoments(options, { idle: [{ sections: ['etcd'], because }] });
   }
   const isFileAlone = isOn(options, 'fromFile', 'dataDir') && !namesMomentOfFile(words[0]);

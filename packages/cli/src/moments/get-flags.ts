@@ -29,7 +29,7 @@ export const getFlags = {
   }),
   order: choice(['ASCEND', 'DESCEND'], { default: 'ASCEND', en: 'sort order', zh: '升序或降序' }),
   consistency: unneeded({
-    en: 'keys are read at a fixed revision, which is the same on every member',
+    en: 'keys are read at a fixed revision, so every member gives the same result',
     zh: '读取的是一个 revision，在各成员上都相同',
   }),
   hex: boolean({ en: 'print keys and values as \\x2f...', zh: '以 \\x2f... 形式输出 key 与 value' }),

@@ -18,7 +18,7 @@ export function requestOf({ options, keys }: SettledWords<WordOptions>, takes: A
   const stray = keys[takes.end === true ? 2 : 1];
   if (stray !== undefined) {
     throw wrongKeys({
-      en: `The key "${key}" is already selected, so the extra argument "${stray}" is not allowed`,
+      en: `The key "${key}" is already given, so the extra argument "${stray}" is not allowed`,
       zh: `已指定 key "${key}"，又多给了 "${stray}"`,
     });
   }

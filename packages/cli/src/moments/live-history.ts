@@ -45,7 +45,7 @@ export async function readLiveHistory(
       throw new EtcdOpsError('ETCD_FAILED', { message: `The running cluster ended the watch: ${end.reason}` });
     }
     say({
-      en: `the running cluster has compacted its revisions ${startRevision} to ${compactRevision - 1}`,
+      en: `the running cluster has compacted its revisions ${startRevision} to ${compactRevision - 1}, so their changes cannot be listed`,
       zh: `运行中的集群已压缩 revision ${startRevision} 至 ${compactRevision - 1}`,
     });
     startRevision = compactRevision;

@@ -1,7 +1,7 @@
 import { changeNoteShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 
-const LIVE = 'live keys, and their bytes';
+const LIVE = 'the keys that exist at this revision, and their size in bytes';
 const ALL = 'all revisions in the database, including deletions, and their bytes';
 const counts = z.object({
   keys: z.int().describe(LIVE),
@@ -9,7 +9,7 @@ const counts = z.object({
   revisions: z.int().describe(ALL),
   bytes: z.int().describe(ALL),
   keysBefore: z.int().describe('the number of keys at --since').optional(),
-  liveBytesBefore: z.int().describe('the live bytes at --since').optional(),
+  liveBytesBefore: z.int().describe('the size of the keys that existed at --since, in bytes').optional(),
 });
 
 const side = z.object({ revision: z.int(), timeline: z.int().optional(), reached: z.string().optional() });

@@ -24,7 +24,7 @@ export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
       sections: ['store', 'etcd', 'write', 'encryption'],
       options: ['bucket', 'storageProvider', ...CACHE_KEYS],
       because: {
-        en: "with --nats, the fleet's restorer services use their own settings",
+        en: 'with --nats, a remote service (the restorer) reads the backups with its own settings',
         zh: '使用 --nats 时，restorer 使用自己的设置',
       },
     }),

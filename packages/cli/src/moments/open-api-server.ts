@@ -14,7 +14,7 @@ export function checkKubeconfigFlags(
   if (kubeconfig !== undefined && nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to the restorer service',
+        en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to the restorer service, which runs the command remotely',
         zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
       },
       remedy: hasKubeTarget

@@ -19,7 +19,7 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
       if (stored.form === 'encrypted') {
         const { provider, keyName } = stored.encryption;
         tell({
-          en: `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server can decrypt it' : 'see --encryption-config'}`,
+          en: `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server can decrypt it' : 'to decrypt it, pass --encryption-config'}`,
           zh: `${keyText(pair.key)} 已静态加密（${provider}，密钥 ${keyName}）：${provider === 'kms' ? '只有 API server 能解密' : '见 --encryption-config'}`,
         });
         return [];

@@ -111,7 +111,7 @@ function noLiveSide(from: string): UsageError {
   return new UsageError([
     {
       message: {
-        en: '--kubeconfig applies to the running cluster, but neither side of the comparison is live',
+        en: '--kubeconfig applies to the running cluster, but neither side of the comparison is `live`',
         zh: '--kubeconfig 用于运行中的集群，但两个时间点都不是 live',
       },
       remedy: {

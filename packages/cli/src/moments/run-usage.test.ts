@@ -15,7 +15,7 @@ test('a table without rows has no heading', () => {
 
 test.each(['latest', 'live'])('%s is no earlier moment', async (since) => {
   await expect(runUsage({ since } as UsageOptions, [])).rejects.toThrow(
-    `--since ${since} is not an earlier point in time`,
+    `--since ${since} is not earlier than the point in time that is measured`,
   );
 });
 

@@ -155,7 +155,10 @@ async function readEarlier(since: string, options: UsageOptions): Promise<Earlie
   const word = await readMomentWord(since, options);
   if (word.kind !== 'latest' && word.kind !== 'live') return word;
   throw new EtcdOpsError('USAGE', {
-    message: { en: `--since ${since} is not an earlier point in time`, zh: `--since ${since} 不是更早的时间点` },
+    message: {
+      en: `--since ${since} is not earlier than the point in time that is measured`,
+      zh: `--since ${since} 不是更早的时间点`,
+    },
     remedy: {
       en: 'Specify a time (2026-11-20T06:00:00Z) or a revision (184467).',
       zh: '请指定时间（2026-11-20T06:00:00Z）或 revision（184467）。',

@@ -37,7 +37,7 @@ export async function settleWords<Options extends WordOptions>(
   }
   if (!hasKubernetesFlags) {
     say({
-      en: `There is no key ${first}, so it is interpreted as a Kubernetes kind, as in kubectl`,
+      en: `There is no key ${first}, so that word is interpreted as a Kubernetes kind, as in kubectl`,
       zh: `不存在 key ${first}，因此按 kubectl 的写法将其理解为资源类型`,
     });
   }
@@ -86,7 +86,7 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
       zh: `${pairs[0]} 已含类型，却又另外给出了类型`,
     },
     {
-      en: 'Use either the form deploy web api, or the form deploy/web svc/api.',
+      en: 'Give one kind and then names, as in `deploy web api`, or give kind/name pairs, as in `deploy/web svc/api`.',
       zh: '请写 deploy web api，或 deploy/web svc/api。',
     },
   );

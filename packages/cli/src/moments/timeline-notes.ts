@@ -21,7 +21,7 @@ export function noteDroppedChanges(count: number, timeline: number): void {
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;
   note({
-    en: `This is timeline ${timeline}. To see the revisions that were discarded when the cluster was restored or replaced, add --timeline ${earlier}.`,
+    en: `This is timeline ${timeline}, the cluster's history after a restore or replacement. To see the revisions that were discarded at that time, add --timeline ${earlier}.`,
     zh: `以上是时间线 ${timeline}。要查看集群被恢复或替换时舍弃的 revision，请加上 --timeline ${earlier}。`,
   });
 }

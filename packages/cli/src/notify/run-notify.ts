@@ -50,7 +50,7 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
     }
     if (on.length > 0 && !on.includes('problem')) {
       lines.push({
-        en: 'Add `problem` to these events. Otherwise, no notification is sent if etcd loses its quorum.',
+        en: 'Add `problem` to the events that are sent. Otherwise, no notification is sent if etcd loses its quorum.',
         zh: '请把 `problem` 加入列表，否则失去法定人数时不会有通知。',
       });
     }

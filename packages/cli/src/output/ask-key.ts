@@ -6,7 +6,7 @@ const EMPTY = {
   en: 'Paste the key, or press Enter again to continue without it.',
   zh: '请粘贴密钥；再按一次回车则不使用密钥继续。',
 };
-const COMMENT = { en: 'That line is a comment.', zh: '这一行是注释。' };
+const COMMENT = { en: 'That line is a comment, not the key.', zh: '这一行是注释。' };
 
 /**
  * Prompts for a private key without showing the input. The user may paste the whole key file. If the user cancels, it returns the cancel

@@ -58,7 +58,7 @@ function describeTargetState({
   if (undoes !== undefined) {
     return [
       {
-        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. The cluster's revision is bumped, so that Kubernetes reloads its caches.`,
+        en: `The cluster returns to the data in member.lost-${undoes.keptAs}, where the recovery saved each member's old data. The cluster's revision is bumped, so that Kubernetes reloads its caches.`,
         zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据，并提升 revision，使 Kubernetes 重新加载缓存。`,
       },
     ];
@@ -148,7 +148,7 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
     absent.length === 0
       ? { en: '', zh: '' }
       : {
-          en: ' The hosts that are left out could form a second cluster if they are started again.',
+          en: ' The hosts that are left out of this recovery could form a second cluster if etcd is started on them again.',
           zh: '未包含的主机恢复后，可能组成第二个集群。',
         };
   return {
@@ -189,7 +189,7 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
       (backups === 'continue'
         ? { en: 'The backups continue.', zh: '备份会继续进行。' }
         : {
-            en: `No running daemon was found. A fleet continues the backups if it is configured with the endpoints of these hosts. Otherwise, install etcd-ops on each host and run:\n    ${init}`,
+            en: `No running daemon was found. If a fleet (a central etcd-ops deployment) is configured with the endpoints of these hosts, it continues the backups. Otherwise, install etcd-ops on each host and run:\n    ${init}`,
             zh: `未发现运行中的守护进程。多集群部署只要配置了这些主机的地址，就会继续备份。否则请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
           }),
     ...(hasOldData(plan)

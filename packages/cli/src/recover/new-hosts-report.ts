@@ -7,7 +7,7 @@ import { bucketUrl } from '../store/bucket-url.ts';
 const FILE_STATE_NOTES = {
   new: { en: '', zh: '' },
   same: { en: ' (already exists)', zh: '（已存在）' },
-  replaced: { en: ' (REPLACES another file)', zh: '（将替换现有文件）' },
+  replaced: { en: ' (REPLACES the existing file)', zh: '（将替换现有文件）' },
   skipped: { en: ' (NOT written: unexpected location)', zh: '（不写入：不是预期的位置）' },
 };
 

@@ -41,11 +41,11 @@ function describeApiServers(addresses: readonly string[] | undefined, advice: Lo
   return [
     at === ''
       ? {
-          en: `This etcd contains Kubernetes data, or the search for Kubernetes keys did not finish. API servers may be running on other hosts. ${advice.en}`,
+          en: `API servers may be running on other hosts, because this etcd contains Kubernetes data, or the search for such data did not finish. ${advice.en}`,
           zh: `这是 Kubernetes 的数据，或者对其 key 的搜索未能完成。其他主机上可能运行着 API server。${advice.zh}`,
         }
       : {
-          en: `This etcd contains Kubernetes data, and some of its API servers were not found on these hosts (${at}). ${advice.en}`,
+          en: `This etcd contains Kubernetes data, and has API servers outside the hosts that are being recovered (${at}). ${advice.en}`,
           zh: `这是 Kubernetes 的数据，但有 API server 不在这些主机上 (${at})。${advice.zh}`,
         },
   ];

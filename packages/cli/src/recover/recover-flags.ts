@@ -61,7 +61,7 @@ export const clusterFlags = {
     count({
       section: 'change',
       value: 'revisions',
-      en: 'bump the revision by at least this number',
+      en: 'bump the restored revision by at least this number',
       zh: '将 revision 至少提升该数值',
     }),
   ),

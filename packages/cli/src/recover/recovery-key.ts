@@ -41,7 +41,7 @@ export async function obtainRecoveryKey(
     say(
       isEtcdOpsError(key)
         ? failureLine(key)
-        : { en: 'That key cannot decrypt the files.', zh: '该密钥无法解密这些文件。' },
+        : { en: 'That key cannot decrypt the backed-up files of the host.', zh: '该密钥无法解密这些文件。' },
     );
   }
   return undefined;

@@ -57,7 +57,7 @@ export async function rehearseOnHosts(
 
 function unreachable({ en, zh }: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('HOST_UNREACHABLE', {
-    message: { en: `A recovery would stop at this point: ${en}`, zh: `恢复会在此处停下：${zh}` },
+    message: { en: `A real recovery would stop because of this problem: ${en}`, zh: `恢复会在此处停下：${zh}` },
     remedy: {
       en: 'Make each host reachable again, or specify its address with --ssh member=user@host.',
       zh: '请恢复这些主机，或用 --ssh 成员=user@host 指定。',

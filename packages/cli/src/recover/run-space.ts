@@ -53,7 +53,7 @@ function diskNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedTe
   const sizes = diskNeeded.map(({ name, bytes }) => `${name} ${formatBytes(bytes)}`).join(', ');
   return [
     {
-      en: `defragmentation writes a second copy of the data that is in use, so each member needs free disk space of up to: ${sizes}`,
+      en: `defragmentation writes a second copy of the data that is in use, so each member needs up to this much free disk space: ${sizes}`,
       zh: `碎片整理会把保留的数据再写一份，因此每个成员的磁盘都需要空间，最多为：${sizes}`,
     },
   ];

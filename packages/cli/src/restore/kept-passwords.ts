@@ -47,7 +47,7 @@ function readHash(username: string, dataDir: string): string {
   if (hash !== undefined) return hash;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${dataDir} has no user ${username} with a password`,
+      en: `${dataDir} has no user ${username} with a password to keep`,
       zh: `${dataDir} 中没有带密码的用户 ${username}`,
     },
     remedy: {

@@ -64,7 +64,7 @@ export function emitPlan(
   if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...watchField(planned) });
   const { plan } = planned;
   const cut = plan.cutFull
-    ? ownText({ en: ' (without its changes after the revision)', zh: '（不含该 revision 之后的变更）' })
+    ? ownText({ en: ' (without its changes after the restored revision)', zh: '（不含该 revision 之后的变更）' })
     : '';
   const size = formatBytes(plan.expectedDbBytes);
   emitFacts({ en: 'plan', zh: '计划' }, [
@@ -202,7 +202,7 @@ function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
       : { en: `as of ${formatTime(asOf)}`, zh: `截至 ${formatTime(asOf)}` };
   const state = authEnabled
     ? {
-        en: '; authentication is on (--keep-password sets a newer password)',
+        en: '; authentication is on (if a password has changed since, see --keep-password)',
         zh: '；已启用认证（可用 --keep-password 设置较新的密码）',
       }
     : { en: '; authentication is off', zh: '；未启用认证' };
@@ -253,7 +253,7 @@ function unpackedRows(bytes: number | undefined): FactRow[] {
     [
       { en: 'disk space', zh: '磁盘空间' },
       {
-        en: `${size} more is needed during the restore, to unpack the whole full snapshot`,
+        en: `an extra ${size} is needed during the restore, to unpack the whole full snapshot`,
         zh: `恢复期间另需 ${size}，用于解包整个全量备份`,
       },
     ],

@@ -28,11 +28,11 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   if (options.beforeDeletePrefix !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: '--before-delete-prefix applies to etcd data, not to host files',
+        en: '--before-delete-prefix applies to etcd data, not to host files such as certificates',
         zh: '--before-delete-prefix 选择的是 etcd 数据的恢复点，不适用于文件',
       },
       remedy: {
-        en: 'Choose the files with --time, --revision or --snapshot.',
+        en: 'Choose the backup of the files with --time, --revision or --snapshot.',
         zh: '请用 --time、--revision 或 --snapshot 选择文件。',
       },
     });

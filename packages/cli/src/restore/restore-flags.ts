@@ -18,7 +18,7 @@ const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
 const startFlags = {
   startFiles: directory({
     section: 'member',
-    en: 'directory for start files: systemd unit, etcd.env, etcd.conf.yml, static pod',
+    en: 'directory for the files that start etcd: systemd unit, etcd.env, etcd.conf.yml, static pod',
     zh: '把每个成员的启动文件写入该目录：systemd unit、etcd.env、etcd.conf.yml、静态 Pod',
   }),
   startDataDir: text({
@@ -58,7 +58,7 @@ const startFlags = {
 export const restoreFlags = {
   plan: boolean({
     aliases: ['dry-run'],
-    en: 'show what would be restored, and from which objects',
+    en: 'show what would be restored, and from which backups',
     zh: '只显示恢复计划，不执行',
   }),
   skipHashCheck: boolean({

@@ -67,9 +67,9 @@ describe('changes to the restored state', () => {
 test('describes a deletion in one line', () => {
   const found = { timeline: 1, revision: 1200, objectKey: 'd' };
   expect(describeBeforeDelete({ ...found, key: '/k', recreatedAt: 1300 })).toBe(
-    '/k last existed at revision 1,200, found in d; created again at revision 1,300',
+    '/k last existed at revision 1,200, found in the backup file d; created again at revision 1,300',
   );
   expect(describeBeforeDelete({ ...found, prefix: '/p/', keysBefore: 40, keysAfter: 0 })).toBe(
-    '/p/: 40 keys existed at revision 1,200, and 0 after the deletion (found in d)',
+    '/p/: 40 keys existed at revision 1,200, and 0 after the deletion (found in the backup file d)',
   );
 });

@@ -47,7 +47,7 @@ export const rollbackFlags = {
   pin: boolean({
     default: true,
     lineOnly: true,
-    en: 'pin the current state before the first write; with --no-pin, the rollback cannot be undone',
+    en: 'protect the backup of the current state from deletion before the first write; with --no-pin, the rollback cannot be undone',
     zh: '首次写入前固定现状；使用 --no-pin 时回滚无法撤销',
   }),
   pinFor: duration({

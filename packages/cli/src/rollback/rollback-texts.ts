@@ -12,7 +12,7 @@ const EN = {
   moment: (when: string, revision: string) => `Roll back to revision ${revision}, written at ${when}.`,
   continues: (time: string) => `This resumes the interrupted rollback that was started at ${time}.`,
   unpinnable:
-    'The cluster is not being backed up to this repository, so its current state cannot be pinned for an undo. To roll back anyway, add --no-pin.',
+    'The cluster is not being backed up to this repository, so its current state cannot be pinned (kept), and the rollback could not be undone. To roll back anyway, add --no-pin.',
   action: { create: 'restore', revert: 'revert', delete: 'delete' },
   note: 'note',
   orphaned: 'without its owner',
@@ -30,7 +30,7 @@ const EN = {
     volumes: 'PersistentVolumes, including THE DATA ON THEIR DISKS if the reclaim policy is Delete',
     namespaces: 'Namespaces, including everything in them',
     definitions: 'CustomResourceDefinitions, with their resources in all namespaces',
-    encrypted: 'Encrypted objects, without running any finalizers that they have',
+    encrypted: 'Encrypted objects, whose finalizers cannot be read and will not run',
   } satisfies Record<Guarded, string>,
   guardLine: (what: string, names: readonly string[]) => `  ${what}: ${some(names)}`,
   guardHint: (words: string) =>

@@ -13,7 +13,7 @@ export function renderOldRestores(
     zh: `${host} 上有 ${count} 份旧的恢复结果，含 ${formatBytes(bytes)} 未加密数据。可在该主机上删除：`,
   };
   const used = {
-    en: 'was changed or used by an etcd, and may be needed',
+    en: 'was changed or used by an etcd after the restore, and may still be needed',
     zh: '已被修改或被 etcd 使用过，可能仍然需要',
   };
   const more = { en: '  --verbose shows more.', zh: '  --verbose 可显示更多。' };

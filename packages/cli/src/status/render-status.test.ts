@@ -251,7 +251,7 @@ test('shows the lag of a capture in revisions and time, and what a waiting one w
   expect(rowsOf(owner({ watching: false, waitsFor: 'the bus' })).get('capture')).toBe(
     'WAITING, the bus; since 2026-11-20 11:50:00Z, by the watcher abcdefgh',
   );
-  expect(rowsOf({}).get('capture')).toBe('no watcher captures this cluster');
+  expect(rowsOf({}).get('capture')).toBe('no watcher service is capturing the changes of this cluster');
 });
 
 test('a failed task does not imply missing backups when the repository was not read', () => {

@@ -210,7 +210,7 @@ async function judgeAbsence({
 function notTakenOver(): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: 'The standby on this host has not become active', zh: '本机的备用守护进程尚未成为活动守护进程' },
-    cause: new Error('It is waiting until the store accepts writes and etcd responds.'),
+    cause: new Error('The standby is waiting until the store accepts writes and etcd responds.'),
     facts: { whyZh: '它在等待存储可以写入且 etcd 有响应。' },
     remedy: (surface) => ({
       en: `Test the store and etcd with ${surface.command('check')}. The daemon's log shows what it is waiting for.`,

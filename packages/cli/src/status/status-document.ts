@@ -23,7 +23,7 @@ export const statusSchema = z.object({
   }),
   services: z.record(z.string(), z.unknown()).optional(),
   problems: z.array(describedProblemSchema).describe('the problems of the daemon or fleet as a whole'),
-  oldRestores: oldRestoresSchema.describe('restores that are older than a day').optional(),
+  oldRestores: oldRestoresSchema.describe('restored data that has been left on a disk for more than a day').optional(),
   clusters: z.array(
     z.object({
       cluster: z.string(),

@@ -23,7 +23,7 @@ const EN = {
   unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups have not been fully checked yet`,
   lacksNewest: (cluster: string) => `${cluster}: the newest changes are missing from the backups`,
   unstored: (cluster: string, revisions: number) =>
-    `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if this persists, run status on the active host`,
+    `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if this persists, run status on the host of the active daemon`,
   writer: (host: string, at: string) => `on ${host}, last reported ${at}`,
   services: 'The services',
   fleetVerdict: (troubled: number, all: number) =>
@@ -86,7 +86,7 @@ const EN = {
     `${formatBytes(bytes)}${quotaBytes === undefined ? '' : ` of ${formatBytes(quotaBytes)} quota (${percent(bytes, quotaBytes)} %)`}`,
   last: (kind: string) => `last ${kind}`,
   next: (kind: string) => `next ${kind}`,
-  notWatched: 'no watcher captures this cluster',
+  notWatched: 'no watcher service is capturing the changes of this cluster',
   watchedBy: (watcher: string, since: string) => `since ${since}, by the watcher ${watcher}`,
   watching: (by: string) => `running ${by}`,
   waitsFor: (what: string, by: string) => `WAITING, ${what}; ${by}`,

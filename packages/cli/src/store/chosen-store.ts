@@ -75,7 +75,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     throw notInSettings(name, NAME_DIRECTLY_REMEDY);
   }
   const remedy = {
-    en: 'Use one of these destinations. A configuration change is recorded in the store only with the next full snapshot, delta or garbage collection.',
+    en: 'Use one of these destinations. A newly configured destination is listed only after the next full snapshot, delta or garbage collection.',
     zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
   };
   const chosen = storeOf(stored.spec, name, remedy);
@@ -85,7 +85,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
   if (planted === undefined) return chosen;
   const message = {
-    en: `The record of the destination ${name} names credentials inside the store: ${planted}`,
+    en: `The record of the destination ${name} names credentials inside the store, which cannot be trusted: ${planted}`,
     zh: `复制目标 ${name} 的记录指向存储内部的凭证：${planted}`,
   };
   throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });

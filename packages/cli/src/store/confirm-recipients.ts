@@ -89,7 +89,7 @@ export function ignoredRecipients(recorded: readonly string[], used: readonly st
   if (ignored.length === 0) return [];
   return [
     {
-      en: `The store also lists ${ignored.join(' and ')} for encryption. This machine cannot confirm that you chose those keys, so the backup is not encrypted to any unconfirmed key. If an unconfirmed key is yours, list all public keys with --encryption-recipients. Otherwise, someone has changed cluster.json.`,
+      en: `The store also lists ${ignored.join(' and ')} for encryption. This machine cannot confirm that you chose those keys, so they are not used for this backup. If they are yours, list all public keys with --encryption-recipients. Otherwise, someone has changed cluster.json in the store.`,
       zh: `存储中还记录了 ${ignored.join(' 与 ')}，但本机无法确认，因此不为其加密。若密钥是你的，请用 --encryption-recipients 列出全部接收者；否则说明有人改动了 cluster.json。`,
     },
   ];

@@ -25,7 +25,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const remote = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
   if (place.provider === 'Local' && (remote ?? place.mistakenFor) !== undefined) {
     throw invalid({
-      en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. Use s3://name, or use the path of a mounted share and remove the flags for a server`,
+      en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. For a bucket, write s3://name. For a directory on a mounted share, remove the --offsite flags that describe a server`,
       zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
     });
   }

@@ -81,7 +81,7 @@ export async function requireCurrentKeys(
   const inUse = newestFullOf(await readInventory(store, cluster))?.manifest.encryption?.recipients;
   if (![recorded, inUse].some((current) => areOutdated(keys, current ?? []))) return;
   const message = {
-    en: `The keys on this machine are outdated, so the current recovery key of ${cluster} could not decrypt this backup`,
+    en: `The keys on this machine are outdated, so the current recovery key of ${cluster} could not decrypt a backup that is taken here`,
     zh: `本机的密钥已过时，${cluster} 当前的恢复密钥将无法解密这份备份`,
   };
   if (options.isEmergency === true) {

@@ -98,7 +98,7 @@ export function severalStored(stored: readonly StoredCluster[], store: Options):
       stored[0].name,
     ]);
     return {
-      en: `This location is the folder of one cluster. Use ${flags}`,
+      en: `This location is the folder of one cluster, not the root of the backup store. Use ${flags}`,
       zh: `这是单个集群的目录，请给出 ${flags}`,
     };
   }

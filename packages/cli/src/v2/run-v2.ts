@@ -49,7 +49,7 @@ export async function runV2(
     const verb = done.isPlan ? 'would be written' : 'written';
     emitText(
       ownText({
-        en: `${formatNumberOf(done.written, 'key')} ${verb}, ${done.present} present, ${done.different.length} with another value, ${done.expired} expired`,
+        en: `${formatNumberOf(done.written, 'key')} ${verb}, ${done.present} already in v3, ${done.different.length} in v3 with another value, ${done.expired} expired`,
         zh: `${done.isPlan ? '将' : '已'}写入 ${done.written} 个 key，已存在 ${done.present} 个，值不同 ${done.different.length} 个，已过期 ${done.expired} 个`,
       }),
     );

@@ -9,7 +9,7 @@ export function recordHint({ prove, newest, snapshot, revision, timeline }: Veri
   const kept = givenFlags((name) => name !== 'quick' && !added.includes(`--${name}`));
   const line = shellLine(['etcd-ops', 'verify', ...added, ...kept]);
   return {
-    en: `This result is not recorded. To run a test restore that \`list\` and \`status\` show:\n  ${line}`,
+    en: `This result is not recorded. To run a test restore whose result appears in \`list\` and \`status\`:\n  ${line}`,
     zh: `本次结果未记录。若要执行一次会显示在 \`list\` 和 \`status\` 中的恢复测试：\n  ${line}`,
   };
 }

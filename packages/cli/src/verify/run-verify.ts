@@ -161,7 +161,7 @@ function withDamage(report: VerifyReport, damaged: readonly { key: string; probl
   if (damaged.length === 0) return report;
   const findings = damaged.map(({ key, problem }): Finding => {
     const remedy =
-      'Restores avoid this object if another chain can be used. Take a full snapshot to start a new chain.';
+      'Restores avoid this object if other backups cover the same revisions. Take a full snapshot, so that newer backups do not depend on it.';
     return { id: 'damaged', kind: 'damaged', what: key, why: problem, remedy };
   });
   return { ...report, verdict: 'damaged', findings: [...findings, ...report.findings] };
@@ -184,7 +184,7 @@ const FAILURES = {
   partial: {
     code: 'REVISION_NOT_RESTORABLE',
     what: {
-      en: 'is intact, but some revisions cannot be restored, or cannot be read here',
+      en: 'is intact, but some revisions cannot be restored, or cannot be read on this machine',
       zh: '完好，但并非全部都能恢复或在此读取',
     },
   },
@@ -209,7 +209,7 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   }
   if (verdict === 'sound' && boot && outcome === undefined) {
     const message = {
-      en: `No etcd was started, because retention removed backups of ${cluster} while they were read`,
+      en: `No etcd was started for the test, because retention removed backups of ${cluster} while they were read`,
       zh: `读取期间保留策略删除了 ${cluster} 的备份，因此没有启动 etcd`,
     };
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
@@ -252,7 +252,7 @@ async function hashOfCluster(
   const end = restorableRanges(inventory).at(-1);
   if (end === undefined) {
     throw new EtcdOpsError('NO_BACKUP', {
-      message: { en: 'There is nothing to compare with the cluster', zh: '没有可与集群比较的备份' },
+      message: { en: 'There is no restorable backup to compare with the cluster', zh: '没有可与集群比较的备份' },
     });
   }
   await using cluster = await EtcdCluster.connect(access.value, { signal });

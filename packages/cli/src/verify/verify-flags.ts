@@ -12,7 +12,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 export const verifyFlags = {
   quick: boolean({
     conflicts: ['prove'],
-    en: 'check only names, sizes and chains, from the listing and manifests',
+    en: 'check only the listing and manifests: names, sizes and missing revisions',
     zh: '只检查列表与清单：名称、大小、链是否完整',
   }),
   prove: boolean({
@@ -51,20 +51,20 @@ export const verifyFlags = {
     section: 'point',
     value: 'key',
     conflicts: ['revision', 'newest'],
-    en: 'only this full snapshot and the deltas after it; you can also name a pin to select its full snapshot',
+    en: 'only this full snapshot and the deltas after it; the name of a pin (a point in time that is protected from deletion) selects the full snapshot that the pin needs',
     zh: '只校验该全量备份（或该固定点的全量备份）及其后的增量备份',
   }),
   revision: revision({
     section: 'point',
     behindAt: 'timeline',
     conflicts: ['snapshot', 'newest'],
-    en: 'only objects needed for this revision',
+    en: 'only the backups needed to restore this revision',
     zh: '只校验恢复该 revision 所需的内容',
   }),
   newest: boolean({
     section: 'point',
     conflicts: ['snapshot', 'revision'],
-    en: 'only the newest chain and the one before it',
+    en: 'only the two newest full snapshots and their deltas',
     zh: '只校验恢复最新状态所需的内容及其前一条链',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'only this timeline', zh: '只校验该时间线' }),

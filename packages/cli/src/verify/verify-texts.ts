@@ -96,7 +96,7 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
       return `${size} when restored at revision ${revision}; ${limit}`;
     },
     recovery: ({ total, restore, version }) =>
-      `${total} until the first write to etcd ${version}, of which ${restore} for the restore`,
+      `${total} until the first write to etcd ${version}, of which the restore took ${restore}`,
     passed: 'passed',
     chains: 'Test restores',
     chainHeader: ['outcome', 'revisions', 'equal to', 'restore took', 'full snapshot'],

@@ -239,7 +239,7 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
 
     const refusals: [words: string[], exitCode: number, cause: string][] = [
       [['diff', ...other, '--prefix', '/config/'], 8, '/config/mode'],
-      [['diff', ...file, 'latest', 'latest'], 2, 'neither side of the comparison is live'],
+      [['diff', ...file, 'latest', 'latest'], 2, 'neither side of the comparison is `live`'],
       [['rollback', ...file, '-n', 'shop', '--cancel-deletion'], 2, 'A deletion cannot be cancelled'],
       [['rollback', ...other, 'cm', '-n', 'shop', '--no-pin', '--yes'], 8, '--allow-other-cluster'],
     ];
