@@ -59,8 +59,8 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
       await session.tell('note', {
-        en: 'the newest revisions are not in an incremental backup yet, so their history was not compacted; if you need more space, run this command again after a daemon has backed up those revisions',
-        zh: '此后的 revision 还不在任何增量备份中，因此未压缩其历史；若空间仍然不足，请在守护进程上传它们之后再次执行',
+        en: 'the newest revisions are not in an incremental backup yet, so their history was not compacted. If you need more space, make sure that the backup daemon is running, wait until it has uploaded those revisions, and run this command again',
+        zh: '此后的 revision 还不在任何增量备份中，因此未压缩其历史；若空间仍然不足，请确认备份守护进程正在运行，待其上传这些 revision 之后再次执行',
       });
     }
     result.backup = { key, revision };
