@@ -328,6 +328,68 @@ describe('the console beside a daemon', skipFor(reason), () => {
     expect(await answers.count()).toBe(0);
   });
 
+  test('the filter for unknown states lists the clusters that are not known to be healthy', async () => {
+    const fleet = await ui.ask<Fleet>('fleet');
+    const invariants = { chain: 'yes', history: 'yes', etcd: 'yes' };
+    const well = { name: 'well', labels: {}, problems: [], state: 'fine', urgency: 'fine', invariants };
+    const clusters = [
+      { ...well, name: 'backups-unchecked', isUnconfirmed: true, invariants: { ...invariants, chain: 'unknown' } },
+      { ...well, name: 'etcd-unchecked', invariants: { ...invariants, etcd: 'unknown' } },
+      well,
+    ];
+    const page = await open({ viewport: { width: 390, height: 800 } });
+    await page.route(/\/v1\/fleet\?/, (route) => route.fulfill({ json: { asOf: fleet.asOf, clusters } }));
+    await page.getByRole('heading', { name: 'The state of 2 of 3 clusters is not known' }).waitFor(WAIT_PAGE);
+    const filter = (name: RegExp): Locator => page.getByRole('group', { name: 'State' }).getByRole('button', { name });
+    const listed = async (): Promise<string[]> => await page.locator('.board-row .c-name a').allTextContents();
+
+    await filter(/^No problems/).click();
+    await expect.poll(listed).toEqual(['well']);
+    await filter(/^Unknown 2$/).click();
+    await expect.poll(listed).toEqual(['backups-unchecked', 'etcd-unchecked']);
+    await filter(/^All/).click();
+    await expect.poll(() => page.locator('.board-group').allTextContents()).toEqual(['Unknown 2', 'No problems 1']);
+    await checkPage(page, 'phone-fleet-unknown');
+    await page.getByRole('searchbox').fill('healthy');
+    await expect.poll(listed).toEqual(['well']);
+    await page.getByRole('searchbox').fill('unknown');
+    await expect.poll(listed).toEqual(['backups-unchecked', 'etcd-unchecked']);
+
+    await page.getByRole('searchbox').fill('');
+    await page.route(/\/v1\/fleet\?/, (route) => route.abort());
+    await filter(/^Unknown 3$/).waitFor(WAIT_PAGE);
+    await filter(/^No problems 0$/).waitFor();
+  });
+
+  test('the counts of members include those whose state is unknown', async () => {
+    const answer = await ui.ask<object>('clusters/shop/live/members');
+    const page = await open();
+    await page.route(/\/shop\/live\/members\?/, (route) =>
+      route.fulfill({ json: { ...answer, unasked: ['m2', 'm3'] } }),
+    );
+    await page.getByRole('link', { name: 'shop', exact: true }).click();
+    await page.getByRole('cell', { name: 'Responding' }).waitFor(WAIT_PAGE);
+    const count = '1 of 3 members responded, 2 not checked';
+    await page.getByText(count).waitFor();
+    await tab(page, 'Members').click();
+    await page.getByRole('heading', { level: 1, name: count }).waitFor();
+  });
+
+  test('the counts of tasks include a test restore that found a mismatch as failed', async () => {
+    const at = new Date().toISOString();
+    const tasks = ['failed', 'open'].map((unproven) => ({
+      cluster: unproven,
+      kind: 'verify',
+      state: 'done',
+      at,
+      unproven,
+    }));
+    const page = await open();
+    await page.route(/\/v1\/tasks\?/, (route) => route.fulfill({ json: { asOf: at, tasks, more: 0 } }));
+    await tab(page, 'Tasks').click();
+    await page.getByRole('heading', { level: 1, name: 'No tasks running, 1 failed' }).waitFor();
+  });
+
   test('speaks Chinese, is dark, and fits a phone', async () => {
     const phone = {
       colorScheme: 'dark',

@@ -25,6 +25,8 @@ const EN = {
   version: 'Version',
   milliseconds: (value: string) => `${value} ms`,
   notSeen: 'The members have not been checked yet.',
+  partlyChecked: (answering: number, all: number, unasked: number) =>
+    `${answering} of ${all} members responded, ${unasked} not checked`,
   database: 'Database',
   ofQuota: (size: string, quota: string) => `${size} used of a ${quota} quota`,
   reclaimable: 'Defragmentation would free',
@@ -91,6 +93,7 @@ const ZH: ClusterTexts = {
   version: '版本',
   milliseconds: (value) => `${value} ms`,
   notSeen: '尚未查询各成员。',
+  partlyChecked: (answering, all, unasked) => `${all} 个成员中 ${answering} 个有响应，${unasked} 个未查询`,
   database: '数据库',
   ofQuota: (size, quota) => `已用 ${size}，配额 ${quota}`,
   reclaimable: '碎片整理可释放',

@@ -98,7 +98,7 @@ export function Evidence(props: {
 }
 
 function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undefined }): ReactNode {
-  const { members, seenMs, isUnknown, isAsking } = seen;
+  const { members, unasked, seenMs, isUnknown, isAsking } = seen;
   const [texts, clusterTexts, common] = [useSafetyTexts(), useClusterTexts(), useTexts()];
   const ago = common.ago(age(useClock() - seenMs, common));
   const note = seenMs === 0 ? clusterTexts.notSeen : texts.lastAnswer(ago);
@@ -108,7 +108,11 @@ function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undef
   const answering = members.filter(({ answers }) => answers).length;
   const ifAllAnswer = truth === 'yes' && !isAsking ? 'fine' : 'unknown';
   const level = truth === 'no' ? 'bad' : answering < members.length ? 'look' : ifAllAnswer;
-  return <Tile subject="etcd" level={level} title={texts.answering(answering, members.length)} note={note} />;
+  const title =
+    unasked > 0
+      ? clusterTexts.partlyChecked(answering, members.length + unasked, unasked)
+      : texts.answering(answering, members.length);
+  return <Tile subject="etcd" level={level} title={title} note={note} />;
 }
 
 function Tile({

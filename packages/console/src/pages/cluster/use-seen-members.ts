@@ -8,6 +8,8 @@ import { useLive } from '../live/use-live.ts';
 import { useMembers } from '../live/use-members.ts';
 
 export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> {
+  /** The number of further members that were not polled, because the console has no address for them. */
+  unasked: number;
   /** When the members were last polled, or 0 if they never were. */
   seenMs: number;
   /** Whether the members have stopped responding since `seenMs`. */
@@ -42,6 +44,7 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
   return {
     members: withLastAnswers(members, details),
     alarms,
+    unasked: own?.unasked.length ?? 0,
     seenMs: own === undefined ? watchedMs : live.dataUpdatedAt,
     isUnknown: own === undefined ? details?.isSilent === true || isOld || (hasFailed && isNews) : live.isOld,
     isAsking: awaited.data === undefined && awaited.error === null,

@@ -10,6 +10,7 @@ import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
 import { oncePerCause, type SharedProblem } from '../problems/causes.ts';
 import { placesOfDeletion } from './deletion-places.ts';
+import type { JudgedCluster } from './judge-level.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { isDown, provenWords, wordOf } from './state-words.ts';
 import { barsPath } from '../timeline/view.ts';
@@ -42,7 +43,7 @@ export const COLUMNS = [
 const PROBLEMS_MAX = 4;
 /** A cluster's backups are highlighted as late if the newest backup is older than this. */
 const LATE_MS = 5 * 60_000;
-const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
+const SIGNS = { bad: 'bad', look: 'warn', unknown: 'ring', fine: 'dot' } as const;
 
 interface VirtualRowProps {
   ref: Ref<HTMLDivElement>;
@@ -53,7 +54,7 @@ interface VirtualRowProps {
 
 /** One row of the fleet table, with a cluster's state, backups and problems. */
 export function ClusterRow(props: {
-  cluster: FleetCluster;
+  cluster: JudgedCluster;
   /** The problems that the page shows above the list. */
   shared: readonly SharedProblem[];
   place: VirtualRowProps;
@@ -63,14 +64,14 @@ export function ClusterRow(props: {
   const { cluster, shared, place, isCurrent, onFocus } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
-  const { name, state, urgency, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
+  const { name, state, level, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
   const messages = oncePerCause(problems).map(({ group, message }) =>
     shared.some((one) => one.group?.key === group?.key) ? texts.seeAbove(group?.store) : message,
   );
   return (
-    <div role="row" className={`board-row ${urgency}`} {...place}>
-      <span role="cell" className={`cell state-word ${urgency}`}>
-        <Icon sign={state === 'no-answer' || cluster.isUnconfirmed ? 'ring' : SIGNS[urgency]} />
+    <div role="row" className={`board-row ${level}`} {...place}>
+      <span role="cell" className={`cell state-word ${level}`}>
+        <Icon sign={state === 'no-answer' ? 'ring' : SIGNS[level]} />
         <span>{wordOf(cluster, texts)}</span>
       </span>
       <span role="cell" className="cell c-name">

@@ -1,17 +1,18 @@
-import type { FleetCluster, Urgency } from '@etcd-ops/http-api';
-import { useEffect, type ReactNode } from 'react';
+import { useEffect, useMemo, type ReactNode } from 'react';
 import { usePrefixedCommands } from '../access/session.ts';
 import { ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, usePlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime, zonedTime } from '../base/times.ts';
+import type { Level } from '../cluster/judge-safety.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { PendingPage, useNoAnswerRemedy } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { sharedProblems, type SharedProblem } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
+import { judgeLevel, LEVELS, type JudgedCluster } from './judge-level.ts';
 import { useFleet } from './use-fleet.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
@@ -20,8 +21,7 @@ import { matchesWords, wordOf } from './state-words.ts';
 const FRESH_MS = 60_000;
 const ADD_COMMAND = 'etcd-ops cluster add --help';
 
-/** Filters by urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. */
-const FILTERS = ['all', 'bad', 'look', 'fine'] as const;
+const FILTERS = ['all', ...LEVELS] as const;
 type Filter = (typeof FILTERS)[number];
 
 /** The fleet overview, which lists all clusters. Those that need attention come first. */
@@ -31,8 +31,12 @@ export function FleetPage(): ReactNode {
   useEffect(() => {
     document.title = `${texts.clusters} – etcd-ops`;
   }, [texts]);
+  const clusters = useMemo(
+    () => (data?.clusters ?? []).map((cluster) => ({ ...cluster, level: judgeLevel(cluster, isOld) })),
+    [data, isOld],
+  );
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
-  const { clusters, asOf, problems = [] } = data;
+  const { asOf, problems = [] } = data;
   const shared = sharedProblems(clusters);
   // A problem of the fleet itself becomes the headline, unless a cluster is critical.
   const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
@@ -47,16 +51,12 @@ export function FleetPage(): ReactNode {
 }
 
 /** Counts the clusters that need attention, and those backed up within the last minute. `nowMs` is undefined if the list is stale. */
-function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowMs: number | undefined }): ReactNode {
+function Headline({ clusters, nowMs }: { clusters: readonly JudgedCluster[]; nowMs: number | undefined }): ReactNode {
   const texts = useFleetTexts();
   if (clusters.length === 0) return <h1>{texts.noCluster}</h1>;
-  const count = (wanted: Urgency): number => clusters.filter(({ urgency }) => urgency === wanted).length;
-  const [bad, look] = [count('bad'), count('look')];
+  const count = (wanted: Level): number => clusters.filter(({ level }) => level === wanted).length;
+  const [bad, look, unknown] = [count('bad'), count('look'), count('unknown')];
   const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
-  const unknown = clusters.filter(
-    ({ isUnconfirmed, invariants }) =>
-      nowMs === undefined || isUnconfirmed === true || invariants?.['etcd'] === 'unknown',
-  ).length;
   const calm = unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
   const title =
     bad > 0 ? texts.needYou(bad, clusters.length) : look > 0 ? texts.worthALook(look, clusters.length) : calm;
@@ -69,7 +69,7 @@ function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowM
 }
 
 function Board(props: {
-  clusters: readonly FleetCluster[];
+  clusters: readonly JudgedCluster[];
   shared: readonly SharedProblem[];
   asOf: string;
 }): ReactNode {
@@ -85,12 +85,16 @@ function Board(props: {
     matchesWords(
       cluster,
       typed,
-      `${wordOf(cluster, texts)} ${cluster.state === 'fine' ? '' : texts.states[cluster.state]}`,
+      [
+        wordOf(cluster, texts),
+        cluster.state === 'fine' ? '' : texts.states[cluster.state],
+        cluster.level === 'unknown' ? texts.groups.unknown : '',
+      ].join(' '),
     ),
   );
-  const shown = matching.filter(({ urgency }) => filter === 'all' || urgency === filter);
+  const shown = matching.filter(({ level }) => filter === 'all' || level === filter);
   const count = (wanted: Filter): number =>
-    wanted === 'all' ? matching.length : matching.filter(({ urgency }) => urgency === wanted).length;
+    wanted === 'all' ? matching.length : matching.filter(({ level }) => level === wanted).length;
   return (
     <>
       <div className="fleet-filter">

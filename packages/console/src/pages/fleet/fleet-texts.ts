@@ -28,7 +28,7 @@ const EN = {
   filterState: 'State',
   filterText: 'Name, label or state',
   unconfirmed: 'Not checked',
-  groups: { all: 'All', bad: 'Critical', look: 'Warning', fine: 'No problems' },
+  groups: { all: 'All', bad: 'Critical', look: 'Warning', unknown: 'Unknown', fine: 'No problems' },
   columns: {
     state: 'State',
     name: 'Cluster',
@@ -102,7 +102,7 @@ const ZH: FleetTexts = {
   filterState: '状态',
   filterText: '名称、标签或状态',
   unconfirmed: '未检查',
-  groups: { all: '全部', bad: '严重', look: '警告', fine: '无问题' },
+  groups: { all: '全部', bad: '严重', look: '警告', unknown: '未知', fine: '无问题' },
   columns: {
     state: '状态',
     name: '集群',

@@ -1,4 +1,3 @@
-import type { FleetCluster, Urgency } from '@etcd-ops/http-api';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import {
   useCallback,
@@ -11,20 +10,20 @@ import {
   type RefObject,
 } from 'react';
 import { grouped } from '../base/grouped.ts';
+import type { Level } from '../cluster/judge-safety.ts';
 import type { SharedProblem } from '../problems/causes.ts';
 import { ClusterRow, COLUMNS } from './cluster-row.tsx';
+import { LEVELS, type JudgedCluster } from './judge-level.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 
-type Row = { kind: 'group'; urgency: Urgency; count: number } | { kind: 'cluster'; cluster: FleetCluster };
+type Row = { kind: 'group'; level: Level; count: number } | { kind: 'cluster'; cluster: JudgedCluster };
 
-/** Clusters are grouped by urgency: critical, warning and healthy. */
-const GROUPS: readonly Urgency[] = ['bad', 'look', 'fine'];
-const HEIGHTS = { group: 40, bad: 57, look: 57, fine: 33 };
+const HEIGHTS = { group: 40, bad: 57, look: 57, unknown: 33, fine: 33 };
 /** The height of the sticky table header, which must not cover the focused row. */
 const HEAD_PX = 36;
 
 /** The virtualized table of a fleet, with one row for each cluster. The arrow keys move between rows. */
-export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: readonly SharedProblem[] }): ReactNode {
+export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: readonly SharedProblem[] }): ReactNode {
   const { clusters, shared } = props;
   const texts = useFleetTexts();
   const board = useRef<HTMLDivElement>(null);
@@ -73,7 +72,7 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
           return row.kind === 'group' ? (
             <div key={key} role="row" className="board-group" {...place}>
               <span role="cell">
-                <strong>{texts.groups[row.urgency]}</strong> {grouped(row.count)}
+                <strong>{texts.groups[row.level]}</strong> {grouped(row.count)}
               </span>
             </div>
           ) : (
@@ -136,23 +135,23 @@ function useArrowKeys(
   return { current, setCurrent, onKeyDown };
 }
 
-function rowsOf(clusters: readonly FleetCluster[]): Row[] {
-  return GROUPS.flatMap((urgency): Row[] => {
-    const found = clusters.filter((cluster) => cluster.urgency === urgency);
+function rowsOf(clusters: readonly JudgedCluster[]): Row[] {
+  return LEVELS.flatMap((level): Row[] => {
+    const found = clusters.filter((cluster) => cluster.level === level);
     if (found.length === 0) return [];
     return [
-      { kind: 'group', urgency, count: found.length },
+      { kind: 'group', level, count: found.length },
       ...found.map((cluster): Row => ({ kind: 'cluster', cluster })),
     ];
   });
 }
 
 function heightOf(row: Row): number {
-  return row.kind === 'group' ? HEIGHTS.group : HEIGHTS[row.cluster.urgency];
+  return row.kind === 'group' ? HEIGHTS.group : HEIGHTS[row.cluster.level];
 }
 
 function keyOf(row: Row): string {
-  return row.kind === 'group' ? `\n${row.urgency}` : row.cluster.name;
+  return row.kind === 'group' ? `\n${row.level}` : row.cluster.name;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
+import type { Level } from '../cluster/judge-safety.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
 /**
@@ -20,14 +21,15 @@ export function wordOf(
   {
     state,
     deletion,
-    urgency,
+    level = 'fine',
     isUnconfirmed,
-  }: Pick<FleetCluster, 'state' | 'deletion' | 'isUnconfirmed'> & { urgency?: FleetCluster['urgency'] },
+  }: Pick<FleetCluster, 'state' | 'deletion' | 'isUnconfirmed'> & { level?: Level },
   texts: FleetTexts,
 ): string {
   if (isUnconfirmed === true) return texts.unconfirmed;
+  if (state === 'fine' && level === 'unknown') return texts.notKnown;
   // Use a general label for a problem of the repository, because no cluster state describes it.
-  if (state === 'fine' && deletion === undefined && (urgency ?? 'fine') !== 'fine') return texts.backupProblem;
+  if (state === 'fine' && deletion === undefined && level !== 'fine') return texts.backupProblem;
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }
 

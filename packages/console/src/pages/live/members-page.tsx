@@ -41,14 +41,19 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   // A restorer service of an older version sends advice but no list of problems. In that case, show all of its advice.
   const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
   const silent = members.filter(({ answers }) => !answers).length;
+  const all = members.length + unasked.length;
+  const ifNoneSilent =
+    unasked.length > 0
+      ? clusterTexts.partlyChecked(members.length, all, unasked.length)
+      : (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(all);
   return (
     <main className="page">
       <h1>
         {isOld
           ? clusterTexts.silentSince(shortTime(dataUpdatedAt, language))
           : silent === 0
-            ? (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(members.length)
-            : texts.silentMembers(silent, members.length)}
+            ? ifNoneSilent
+            : texts.silentMembers(silent, all)}
       </h1>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       <Problems problems={problems} />

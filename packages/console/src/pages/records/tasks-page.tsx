@@ -24,12 +24,14 @@ export function TasksPage(): ReactNode {
   });
   document.title = `${common.tasks} – etcd-ops`;
   if (data === undefined) return <PendingPage title={common.tasks} error={error} onRetry={() => void refetch()} />;
-  const count = (wanted: string): number => data.tasks.filter(({ state }) => state === wanted).length;
+  const running = data.tasks.filter(({ state }) => state === 'running').length;
+  // A test restore that finds a mismatch has the state `done`, because the task itself ran to its end.
+  const failed = data.tasks.filter(({ state, unproven }) => state === 'failed' || unproven === 'failed').length;
   return (
     <main className="page records">
       {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <div className="lead">
-        <h1>{texts.tasksTitle(count('running'), count('failed'))}</h1>
+        <h1>{texts.tasksTitle(running, failed)}</h1>
         <p>{texts.tasksWhy}</p>
       </div>
       <ul className="task-list">
