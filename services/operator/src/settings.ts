@@ -6,11 +6,11 @@ import { z } from 'zod';
  * The shared description of the settings that list service accounts. Settings with the same description share a line in docs/SETTINGS.md.
  */
 const READERS =
-  "The service accounts in the operator's namespace that may read each of three kinds of Secret. The first kind holds etcd credentials, and the second holds store credentials. The third holds private keys, or credentials for writing to etcd.";
+  "Three lists of service accounts in the operator's namespace. The first list may read the Secrets with etcd credentials, and the second list may read the Secrets with store credentials. The third list may read the Secrets with private keys, or with credentials for writing to etcd.";
 
 /** The operator's own settings. */
 export const operatorSettings = z.object({
-  operatorNamespace: z.string().min(1).max(63).describe('The namespace in which the services run.'),
+  operatorNamespace: z.string().min(1).max(63).describe('The namespace in which the etcd-ops services run.'),
   operatorServedNamespaces: listSetting().describe(
     'The namespaces whose resources the operator watches, in addition to its own. If empty, it watches all namespaces.',
   ),
@@ -29,7 +29,7 @@ export const operatorSettings = z.object({
     .url({ protocol: /^https$/ })
     .describe('The address at which restore Jobs download backups from the operator.'),
   operatorPort: integerSetting({ min: 1, max: 65_535, default: 9443 }).describe(
-    'The port on which the operator serves backups to restore Jobs, at the address of ETCD_OPS_HTTP_HOST.',
+    'The port on which the operator serves backups to restore Jobs, on the address that ETCD_OPS_HTTP_HOST specifies.',
   ),
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
     'The maximum size in bytes of the changes that wait in NATS to be uploaded, for each EtcdBackup. JetStream reserves this space.',

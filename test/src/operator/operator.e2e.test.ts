@@ -416,7 +416,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     ]);
     expect((await chart.approve(taskAt('flags'), outdated!.id)).plan!.changes).toContain('delete /shop/flags/newer');
     expect((await chart.untilPhase(taskAt('flags'), 'Succeeded')).message).toContain(
-      `A rollback to revision ${revision + 3} undoes this.`,
+      `To undo this task, roll back to revision ${revision + 3}.`,
     );
     expect([await node.get('/shop/flags/old'), await node.get('/shop/flags/new')]).toEqual(['on', '']);
   });

@@ -109,7 +109,9 @@ describe('an EtcdBackup after a restore', skipFor(missing), () => {
 
     const { plan, result } = await restore('drill', node);
     expect(await node.get('/who')).toBe('production');
-    expect(plan).toMatchObject({ warnings: expect.arrayContaining([expect.stringContaining('creates no pin')]) });
+    expect(plan).toMatchObject({
+      warnings: expect.arrayContaining([expect.stringContaining('cannot pin (keep) the current state')]),
+    });
     await using store = await openStore({
       provider: 'S3',
       bucket: 'backups',

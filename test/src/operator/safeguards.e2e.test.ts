@@ -105,7 +105,7 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
   test('a displaced one takes its repository back on an order', async () => {
     await declare();
     const message = await untilHealthSays('take-over');
-    expect(message).toContain('backed up to the repository first');
+    expect(message).toContain('originally held the backups of this etcd');
     expect(message).not.toContain('--cluster-name');
     rival.child.kill('SIGTERM');
     await rival.result;

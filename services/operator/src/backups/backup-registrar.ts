@@ -206,7 +206,7 @@ export class BackupRegistrar {
     if (stored !== undefined && backupOfCluster(stored.value) === undefined) {
       throw new ConditionError(
         'NameTaken',
-        `The fleet already has a cluster named ${name}, which was not created by an EtcdBackup. Choose another name for this EtcdBackup.`,
+        `etcd-ops already manages a cluster named ${name}, which was not created by an EtcdBackup. Choose another name for this EtcdBackup.`,
       );
     }
     const isChanged = !isDeepStrictEqual(stored?.value, spec);
@@ -279,7 +279,7 @@ function checkStore({ metadata: { namespace, name, annotations }, status }: Etcd
   const consent = annotateCommand({ namespace, name }, NEW_STORE, place);
   throw new ConditionError(
     'StoreChanged',
-    `The existing backups are in ${before}, but the store now points to ${place}. Undo the change, or run ${consent} to continue in the new location without the existing backups.`,
+    `The existing backups are in ${before}, but the store now points to ${place}. Either revert the change of the store, or run ${consent} to start new backups in the new location, without the existing backups.`,
   );
 }
 

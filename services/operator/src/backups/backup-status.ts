@@ -58,7 +58,7 @@ function proofOf(line: ClusterReport | undefined): Finding {
   return {
     status: 'Unknown',
     reason: 'Inconclusive',
-    message: `The last test restore found no damage, but could not be compared with etcd: ${problem}`,
+    message: `The last test restore found no damage, but the restored data could not be compared with etcd: ${problem}`,
   };
 }
 

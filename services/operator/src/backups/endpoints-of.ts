@@ -55,14 +55,17 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
   const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);
-  if (namespaces.some((name) => name !== namespace)) throw refuse('is in another namespace.');
+  if (namespaces.some((name) => name !== namespace))
+    throw refuse('is in another namespace. An EtcdBackup may not back up an etcd in another namespace.');
   const isService = namespaces.length > 0 && SERVICE.test(host);
   const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0 || host === 'localhost';
   const labels = host.split('.');
   const last = labels.at(-1)!;
   const remedy = `Write <service>.${namespace}.svc, or end an external host name with a dot.`;
   if (!isAddress && labels.length <= 2) {
-    throw refuse(`is a short name, which the services would resolve from their own namespace. ${remedy}`);
+    throw refuse(
+      `is a short name. The etcd-ops pods would resolve it in their own namespace, and not in the namespace of this EtcdBackup. ${remedy}`,
+    );
   }
   const mayBeCompleted = !isAddress && !isService && last !== '' && labels.length <= COMPLETED_LABELS_MAX;
   if (mayBeCompleted && last !== namespace && (await rules.hasNamespace(last))) {

@@ -77,7 +77,7 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   const unjudged = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
   const obstacle = obstacleOf(facts);
   if (obstacle !== undefined || line === undefined) {
-    return unjudged(obstacle ?? starting('The services have not reported on this backup yet.'));
+    return unjudged(obstacle ?? starting('The etcd-ops services have not reported the state of this EtcdBackup yet.'));
   }
   const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
   const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
@@ -131,7 +131,7 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
   if (accepted.reason === 'Suspended') {
     return { status: 'False', reason: 'Suspended', message: 'Nothing is backed up while suspend is true.' };
   }
-  const pods = `Look at the pods of the services and of NATS: \`kubectl -n ${operatorNamespace} get pods\`.`;
+  const pods = `Check the pods of the etcd-ops services and of NATS: \`kubectl -n ${operatorNamespace} get pods\`.`;
   return fleetProblem === undefined
     ? undefined
     : { status: 'Unknown', reason: 'FleetUnreachable', message: `${fleetProblem} ${pods}` };
@@ -177,7 +177,9 @@ function missingEvidence(
 ): Finding | undefined {
   const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
   if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
-    return starting(capture?.waitsFor ?? 'The services have not yet started to capture changes with this spec.');
+    return starting(
+      capture?.waitsFor ?? 'The etcd-ops services have not yet started to back up changes with the current spec.',
+    );
   }
   if (listed?.problem !== undefined) {
     return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
@@ -195,7 +197,11 @@ function missingEvidence(
   // A new backup history (timeline) may have been caused by a data loss. That is known only after the new timeline has been read from the
   // store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
-  return isUnread ? starting('The history of etcd has changed, and is being compared with the backups.') : undefined;
+  return isUnread
+    ? starting(
+        'The revision history of etcd has changed, for example through a restore. The operator is comparing the new history with the backups.',
+      )
+    : undefined;
 }
 
 function healthWithoutProblems(invariants: Invariants): Finding {

@@ -102,9 +102,9 @@ test.for<[string, object, object[]]>([
 });
 
 test.for([
-  [{}, /start automatically.*restore\.source/],
+  [{}, /starts automatically.*restore\.source/],
   [{ fence: 'f1', side: 'newcomer' }, /stays fenced.*restore\.source.*main etcd-ops.io\/take-over=f1`/],
-  [{ fence: 'f1', side: 'displaced' }, /backed up to the repository first.*main etcd-ops.io\/take-over=f1`/],
+  [{ fence: 'f1', side: 'displaced' }, /originally held the backups of this etcd.*main etcd-ops.io\/take-over=f1`/],
 ] as const)('the advice beside another writer fits the side %j', ([facts, advice]) => {
   const failure = { of: 'full', code: 'REPOSITORY_IN_USE', message: 'It is in use', facts };
   for (const id of ['not-captured', 'backup-fails']) expect(textOf(id, { failure })).toMatch(advice);

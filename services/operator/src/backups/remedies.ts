@@ -54,18 +54,19 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'deletion':
       return remedyOfDeletion(problem, command, context);
     case 'more-deletions':
-      return `These further deletions will be listed after you undo or accept the deletions that are listed now. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
+      return `The remaining deletions will be listed after you have undone the deletions that are listed now, or confirmed that they were intended. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
-      return `Set the private key in encryption.identity: ${edit}.`;
+      return `Set the private key that decrypts the backups in encryption.identity: ${edit}.`;
     case 'other-cluster':
     case 'majority-elsewhere':
-      return `If this was not intended, correct the spec: ${edit}.`;
+      return `If this was not intended, correct the spec of the EtcdBackup: ${edit}.`;
     case 'settings-weakened': {
       const { heldUntil } = problem.facts;
       const confirmation =
-        heldUntil && ` If it was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
-      return `If this was not intended, correct the spec: ${edit}.${confirmation ?? ''}`;
+        heldUntil &&
+        ` If the change was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
+      return `If this was not intended, correct the spec of the EtcdBackup: ${edit}.${confirmation ?? ''}`;
     }
     case 'certificate-expires':
       return `Renew the certificate in its Secret: ${kubectl('get secrets')}.`;
@@ -87,10 +88,10 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     return `Check the member's pod: ${kubectl(`describe pod ${podName}`)}. If the member cannot rejoin with its data, replace it: ${taskCommand(metadata, { replaceMember: { podName } })}.`;
   }
   if (advises('recover quorum')) {
-    return `${pods} If most volumes are lost, restore all members: ${restoreCommand(context)}.`;
+    return `${pods} If most members have lost their volumes, restore all members: ${restoreCommand(context)}.`;
   }
   if (advises('recover space')) {
-    return `Set maintenance.compaction, and set maintenance.defrag.schedule to run soon. Defragmentation also clears the alarm: ${edit}.`;
+    return `To free space in etcd, set maintenance.compaction, and set maintenance.defrag.schedule to a time in the near future. Defragmentation also clears the NOSPACE alarm. To edit the spec: ${edit}.`;
   }
   if (advises('members')) {
     return pods;
@@ -106,10 +107,10 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     failure === undefined ? '' : withoutCommands(renderOn(describeCause(failureOn(say, failure)).remedy, say).en);
   const { store = { name: 'default', namespace: operatorNamespace } } = backup.spec;
   const next = failure?.code.startsWith('ETCD_')
-    ? `${pods} To correct the address or the credentials: ${edit}.`
+    ? `${pods} To correct the address or the credentials of etcd: ${edit}.`
     : failure?.code.startsWith('STORE_')
       ? `Check the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
-      : `Read the logs of the services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
+      : `Read the logs of the etcd-ops services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
   return `${first} ${next}`.trim();
 }
 
@@ -122,13 +123,13 @@ function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): strin
     'If you only want to practise a restore (a recovery drill), you do not need this EtcdBackup: set the repository in restore.source of the EtcdTask instead. To back up a second etcd, give its EtcdBackup a different metadata.name or spec.store.';
   if (facts['fence'] === undefined) {
     const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
-    return `If the other daemon or fleet has already stopped, these backups start automatically: \`${wait}\`. ${rehearsal}`;
+    return `If the other etcd-ops installation has already stopped, this EtcdBackup starts automatically. To wait for it: \`${wait}\`. ${rehearsal}`;
   }
   const order = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
-  const move = `delete its EtcdBackup, and this EtcdBackup takes over within minutes. If the other backup was stopped in a different way, confirm the takeover: ${order}.`;
+  const move = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${order}.`;
   return facts['side'] === 'displaced'
-    ? `This etcd was backed up to the repository first, but another etcd has taken the repository over. If the other etcd is only a copy of this etcd, ${move}`
-    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced even while the other backup is paused. ${rehearsal} To replace the other etcd, ${move}`;
+    ? `The repository originally held the backups of this etcd, but another etcd is now backed up to it. If the other etcd is only a copy of this etcd, ${move}`
+    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${rehearsal} To replace the other etcd, ${move}`;
 }
 
 function remedyOfLoss(
@@ -167,7 +168,9 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
  * the deletion restorable.
  */
 function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
-  return pin === undefined ? '' : ` If this was intended: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
+  return pin === undefined
+    ? ''
+    : ` If this was intended, clear the alarm: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
 }
 
 /**

@@ -58,7 +58,7 @@ export function findRepair(
     }
     const { podName } = spec.replaceMember ?? {};
     const work = podName === undefined ? 'is restoring this etcd' : `is replacing ${podName}`;
-    const state = isOver ? 'has succeeded, and the services are catching up' : work;
+    const state = isOver ? 'has succeeded, and the etcd-ops services have yet to report the new state of etcd' : work;
     const message = `The task ${name} ${state}: \`kubectl -n ${metadata.namespace} get etcdtask ${name} -o wide\`.`;
     return [
       {

@@ -84,7 +84,7 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     if (error instanceof ConditionError) return { status: 'False', reason: error.reason, message: error.message };
     if (limited?.aborted === true) {
       const { endpoint = "the provider's own endpoint" } = resource.spec;
-      const message = `The store does not answer at ${endpoint}. Check the field endpoint. If the store uses a port other than 443, you may need to allow that port in the chart value fleet.networkPolicies.egress.`;
+      const message = `The store does not answer at ${endpoint}. Check spec.endpoint of the EtcdStore. If the store uses a port other than 443, you may need to allow that port in the chart value fleet.networkPolicies.egress.`;
       return { status: 'False', reason: 'Timeout', message };
     }
     // STORE_CREDENTIALS becomes StoreCredentials.

@@ -51,7 +51,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     await release(run);
     return await run.finish(
       'Failed',
-      `${run.status.failure} The pod may start again, but it is unknown whether the member works. Create another task to continue the replacement.`,
+      `${run.status.failure} The task no longer keeps the pod stopped, but it is unknown whether the etcd member works. Create another task to continue the replacement.`,
     );
   }
   const { advance, minutesMax } = STEPS[step]!;
@@ -112,7 +112,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   }
   // A member that has already joined needs no restart. It may still need to be promoted from learner, or to have an alarm disarmed.
   if (!plan.steps!.includes('start')) {
-    return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
+    return await goTo(run, 'Check', { result, message: 'Waiting for the member to join the cluster.' });
   }
   await refuseBeforeStop(run, reports, { bytes: plan.databaseBytes ?? 0 });
   const { pod } = memberOf(run);
@@ -127,7 +127,7 @@ async function stop(run: TaskRun): Promise<number> {
   await new VolumeJobs(run).removeStep('measure');
   const set = await sameStatefulSet(run);
   if (await holdPod(run)) {
-    return await goTo(run, 'Add', { message: 'Replacing the member in the member list.' });
+    return await goTo(run, 'Add', { message: 'Replacing the old member with a new one in the member list of etcd.' });
   }
   // The pod is created if it is missing, because only an existing pod can get the finalizer.
   await new MemberPods(run.operator.api, set, [memberOf(run)]).start(set.spec.replicas);
@@ -169,7 +169,7 @@ async function swap(run: TaskRun): Promise<number> {
     throw new TaskFailure(`${heldUp.why} Use replaceMember.jobs to set the resources and scheduling of the Job.`);
   }
   if (done === 1) {
-    return await goTo(run, 'Check', { message: 'Waiting for the member.' });
+    return await goTo(run, 'Check', { message: 'Waiting for the member to join the cluster.' });
   }
   await run.showProgress('Swap', `Preparing the volume. ${heldUp?.why ?? ''}`.trim());
   return POLL_MS;
@@ -178,7 +178,7 @@ async function swap(run: TaskRun): Promise<number> {
 async function check(run: TaskRun): Promise<number | undefined> {
   const member = memberOf(run);
   const wait = async (why: string): Promise<number> => {
-    await run.showProgress('Check', `Waiting for the member. ${why}`);
+    await run.showProgress('Check', `Waiting for the member to join the cluster. ${why}`);
     return 2 * POLL_MS;
   };
   await release(run);
@@ -208,7 +208,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
       throw error;
     }
   }
-  const votes = `${cluster.votes.healthy} of ${set.spec.replicas} members serve`;
+  const votes = `${cluster.votes.healthy} of ${set.spec.replicas} members serve requests`;
   return await run.finish(
     'Succeeded',
     `${member.name} is a voting member again, and its data matches the other members. ${votes}.`,

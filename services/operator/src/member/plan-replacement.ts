@@ -29,21 +29,21 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const restore = taskCommand({ ...task.metadata, name: task.spec.backupName }, { restore: { statefulSetName } });
   if (members.length === 1) {
     throw new TaskFailure(
-      `${podName} has no other member to copy the data from. Restore it from the backups: ${restore}.`,
+      `${podName} has no other member to copy the data from. Restore etcd from the backups instead: ${restore}.`,
     );
   }
   const { cluster, listed } = await observeMember(run, member);
   if (cluster.quorum.value !== 'yes') {
     const trouble = await new MemberPods(operator.api, set, members).trouble();
     throw new TaskWaits(
-      `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most volumes are lost, restore all members: ${restore}. ${trouble ?? ''}`.trim(),
+      `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most members have lost their volumes, restore all members: ${restore}. ${trouble ?? ''}`.trim(),
     );
   }
   const others = cluster.members.filter((one) => one !== listed);
   const ownUrls = members.flatMap(({ peerUrls }) => peerUrls);
   if (!others.some(({ peerUrls }) => peerUrls.some((url) => ownUrls.includes(url)))) {
     throw new TaskFailure(
-      `The etcd of the backup ${task.spec.backupName} lists no other pod of ${statefulSetName} as a member. Check backupName, or set the peer URL in replaceMember.peerUrl.`,
+      `The EtcdBackup ${task.spec.backupName} connects to an etcd that lists no other pod of ${statefulSetName} as a member. Check backupName, or set the peer URL in replaceMember.peerUrl.`,
     );
   }
   const asVoter = joinsAsVoter(run, set);
@@ -67,7 +67,7 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const warnings = [...(trouble === undefined ? [] : [trouble]), ...room.warnings];
   return {
     summary:
-      `Replaces the member of ${podName}: ${recovery.why.en}. The new member copies its data from the other members, which keep serving. ${room.sentence}`.trim(),
+      `Replaces the member of ${podName}: ${recovery.why.en}. The new member copies its data from the other members, which keep serving requests. ${room.sentence}`.trim(),
     changes: describeChanges(recovery, member),
     warnings: warnings.length === 0 ? undefined : warnings,
     databaseBytes,

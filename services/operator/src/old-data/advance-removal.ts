@@ -75,7 +75,7 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   // etcd out of its volume. The labels are known to match only if a Job has read the volume while etcd was running.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
   if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
-    throw giveUp('The StatefulSet has changed since the plan.');
+    throw giveUp('The StatefulSet has changed since the plan was made.');
   }
   const concerned = members.filter((member) => folders.some(({ pod }) => pod === member.pod));
   const jobs = new VolumeJobs(run);

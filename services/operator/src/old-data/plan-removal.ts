@@ -18,10 +18,14 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
     unlisted,
   } of jobs.reports) {
     for (const { name, bytes, isNeeded = template.includes(name) } of oldData) {
-      if (isNeeded) warnings.push(`${name} of ${pod} is kept, because etcd or an unfinished restore needs it.`);
+      if (isNeeded)
+        warnings.push(
+          `The folder ${name} on the volume of ${pod} is kept, because etcd or an unfinished restore needs it.`,
+        );
       else folders.push({ pod, name, bytes });
     }
-    if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data, only these folders of old data.`);
+    if (!hasData && oldData.length > 0)
+      warnings.push(`${pod} has no other data: the folders of old data are the only etcd data on its volume.`);
     if (unlisted > 0) {
       warnings.push(`${pod} has ${unlisted} more folders of old data. Create another task to remove them.`);
     }
@@ -48,7 +52,7 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
 export function describeObstacle({ failed, heldUp }: JobsState): string {
   const why =
     failed === undefined
-      ? (heldUp?.why ?? 'No Job has reported in time.')
+      ? (heldUp?.why ?? 'No Job reported its result before the timeout.')
       : `The Job ${failed.name} failed: ${failed.why}`;
   return `${why} Use removeOldData.jobs to set the resources of the Jobs. If the Jobs cannot mount a volume while etcd uses it, scale the StatefulSet to 0 first.`;
 }

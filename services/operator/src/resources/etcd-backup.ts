@@ -71,7 +71,9 @@ export const etcdSchema = z
         port: z.int().min(1).max(65_535).default(2379).describe('The client port of the Service.'),
       })
       .optional()
-      .describe('The Service of etcd in this namespace. It is reached as `<name>.<namespace>.svc`.'),
+      .describe(
+        'The Kubernetes Service of etcd, which must be in this namespace. etcd-ops connects to it as `<name>.<namespace>.svc`.',
+      ),
     endpoints: z
       .array(
         textMatching(
@@ -86,11 +88,15 @@ export const etcdSchema = z
       .describe('Addresses of the members: host:port or http(s)://host:port.'),
     tls: tlsSchema
       .optional()
-      .describe('Enables TLS. If this object is empty, the public certificate authorities are trusted.'),
+      .describe(
+        'Enables TLS for connections to etcd. If this object is empty, the certificate of etcd is verified against the public certificate authorities.',
+      ),
     auth: userSchema.optional().describe('An etcd user with permission to read all keys.'),
     maintenanceAuth: userSchema
       .optional()
-      .describe('A user with the role `root`, for snapshots, maintenance and tasks. Default: `auth`.'),
+      .describe(
+        'An etcd user with the role `root`, which is used for snapshots, maintenance and EtcdTasks. Default: the user in `auth`.',
+      ),
   })
   .meta(rules([`${countOf('service', 'endpoints')} == 1`, 'set either service or endpoints']));
 
@@ -99,7 +105,7 @@ const keepSchema = (what: string) => z.int().min(0).max(1_000_000).optional().de
 const retentionSchema = z.object({
   pointInTimeWindow: durationSchema
     .optional()
-    .describe('How far back every revision stays restorable, for example 7d.'),
+    .describe('The length of the recent period in which every revision can be restored, for example 7d.'),
   keepWithin: durationSchema
     .optional()
     .describe('Keeps every full snapshot that is newer than this age, for example 4w.'),
@@ -170,7 +176,7 @@ const specSchema = z.object({
   retention: retentionSchema
     .optional()
     .describe(
-      'The retention policy. By default, 240 full snapshots are kept, with every revision since the oldest of them. The default also keeps at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.',
+      'The retention policy. By default, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.',
     ),
   maintenance: maintenanceSchema
     .optional()
@@ -206,10 +212,15 @@ const statusSchema = z.object({
   observedAt: timeSchema
     .optional()
     .describe(
-      'When the operator last confirmed this status. This happens every minute, or less often if there are more than 60 EtcdBackups.',
+      'When the operator last confirmed this status. The operator does so every minute, or less often if there are more than 60 EtcdBackups.',
     ),
   store: z.string().optional().describe('The location of the backups. Absent until the first backup exists.'),
-  cluster: z.string().optional().describe('The name of the repository, for `--cluster-name` and `restore.source`.'),
+  cluster: z
+    .string()
+    .optional()
+    .describe(
+      'The name under which the backups are stored (the repository). Use this name in `--cluster-name` and `restore.source`.',
+    ),
   restorable: z
     .object({
       timeline: revisionSchema.describe(
@@ -225,7 +236,7 @@ const statusSchema = z.object({
   provenRevision: countSchema
     .optional()
     .describe(
-      'The revision up to which the backups are verified: the data of a test restore matched a hash that etcd had reported.',
+      'The revision up to which the backups are verified. At this revision, the data of a test restore matched a hash that etcd had reported.',
     ),
   provenAt: timeSchema.optional().describe('When the last test restore ended.'),
   lag: z
@@ -240,7 +251,7 @@ const statusSchema = z.object({
   conditions: conditionsSchema
     .optional()
     .describe(
-      'Accepted: this spec is in effect. Ready: backups are current. Proven: the last test restore succeeded. Healthy: neither etcd nor its backups have a problem.',
+      'There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that neither etcd nor its backups have a problem.',
     ),
 });
 

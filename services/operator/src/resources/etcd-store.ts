@@ -21,7 +21,7 @@ const specSchema = z
     bucket: textMatching(
       /^[A-Za-z0-9][A-Za-z0-9._-]+$/,
       255,
-      'write only the name of the bucket; a folder belongs in prefix',
+      'write only the name of the bucket; put a folder name into the field prefix',
     ).describe('The bucket. It must exist.'),
     prefix: textMatching(
       /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*(\/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*\/?$/,
@@ -29,7 +29,7 @@ const specSchema = z
       'write a path such as etcd/prod, using letters, digits and . _ = -; no folder may begin with a dot or a slash',
     )
       .optional()
-      .describe('The folder in the bucket that contains the repositories.'),
+      .describe('The folder in the bucket under which the backups of all clusters are stored.'),
     endpoint: textMatching(
       /^(https?:\/\/)?[^\s/@?#]+(\/[a-z0-9/]*)?$/,
       1024,
@@ -44,7 +44,7 @@ const specSchema = z
       .describe('The region of the bucket.'),
     account: textMatching(/^[a-z0-9]{3,24}$/, 24, 'write 3 to 24 lower-case letters and digits')
       .optional()
-      .describe('For ABS only: the storage account. Default: the account in the credentials.'),
+      .describe('The Azure storage account. Used only with the provider ABS. Default: the account in the credentials.'),
     forcePathStyle: z
       .boolean()
       .optional()
@@ -78,7 +78,7 @@ const specSchema = z
           ),
       })
       .meta(rules([`${countOf('secretName', 'podIdentity')} == 1`, 'set either secretName or podIdentity']))
-      .describe('How the services authenticate to the store.'),
+      .describe('How etcd-ops authenticates to the object store.'),
     encryption: z
       .object({
         recipients: recipientsSchema.describe(
@@ -91,7 +91,7 @@ const specSchema = z
       .array(textMatching(/^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$/, 63, 'write the name of a namespace, or * for all'))
       .max(2_000)
       .optional()
-      .describe('Other namespaces whose backups may use this store; `*` allows all.'),
+      .describe('Other namespaces whose EtcdBackups may use this store. `*` allows all namespaces.'),
   })
   .meta(
     rules(
@@ -105,7 +105,9 @@ const statusSchema = z.object({
   observedAt: timeSchema
     .optional()
     .describe('When the store was last checked. The operator checks it every five minutes.'),
-  conditions: conditionsSchema.optional().describe('Ready: the operator could list the store with its credentials.'),
+  conditions: conditionsSchema
+    .optional()
+    .describe('The condition Ready is true if the operator could list the bucket with the configured credentials.'),
 });
 
 export type StoreStatus = z.infer<typeof statusSchema>;

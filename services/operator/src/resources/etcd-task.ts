@@ -39,7 +39,7 @@ const wordsSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
 const pinIdSchema = textMatching(
   /^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$/,
   63,
-  'write the name or the id of a pin, as in status.result.pin of a task',
+  'write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask',
 );
 
 const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
@@ -48,7 +48,7 @@ const momentSchema = z
     revision: revisionSchema.optional().describe('Selects this etcd revision.'),
     time: timeSchema
       .optional()
-      .describe('Selects the newest revision that was certainly written at or before this time.'),
+      .describe('Selects the newest revision that is known to have been written at or before this time.'),
     beforeDelete: keySchema
       .optional()
       .describe('Selects the revision just before the most recent deletion of this key.'),
@@ -69,7 +69,10 @@ const momentSchema = z
   .meta(
     rules(
       [`${countOf(...MOMENTS)} <= 1`, `set only one of ${MOMENTS.join(', ')}`],
-      ['!has(self.pin) || !has(self.timeline)', 'a pin has its own timeline; leave timeline out'],
+      [
+        '!has(self.pin) || !has(self.timeline)',
+        'pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline',
+      ],
     ),
   );
 export type Moment = z.infer<typeof momentSchema>;
@@ -133,7 +136,10 @@ const rollbackSchema = z
   .meta(
     rules(
       [`${countOf(...SELECTING)} > 0`, SELECT],
-      [MOMENTS.map((field) => `has(self.to.${field})`).join(' || '), 'set the point in time in the field to'],
+      [
+        MOMENTS.map((field) => `has(self.to.${field})`).join(' || '),
+        'set the field "to" to the point in time to roll back to',
+      ],
     ),
   );
 
@@ -193,7 +199,7 @@ const restoreSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      'Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset and the passwords differ, status.plan.summary also shows a warning.',
+      'Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset, and a password in the backup differs from its Secret, status.plan.summary also shows a warning.',
     ),
   jobs: jobsSchema.optional().describe('The resources and scheduling of the Jobs that write to the volumes.'),
   replicas: z
@@ -268,7 +274,7 @@ const specSchema = z
     backupName: objectNameSchema
       .optional()
       .describe(
-        'The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet. Omit this field if that StatefulSet has no EtcdBackup.',
+        'The name of an EtcdBackup in this namespace. If the task uses restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet, or omit this field if that StatefulSet has no EtcdBackup.',
       ),
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
@@ -279,7 +285,11 @@ const specSchema = z
           .max(63)
           .optional()
           .describe('A name by which other tasks and commands can refer to this point in time.'),
-        reason: z.string().min(1).max(500).describe('Why the pin was created, for anyone who finds it later.'),
+        reason: z
+          .string()
+          .min(1)
+          .max(500)
+          .describe('Why this point in time must be kept. The text is shown to anyone who lists the pins later.'),
         at: momentSchema.optional().describe('The point in time to pin. Default: now.'),
         until: timeSchema.optional().describe('When the pin expires. Default: never.'),
       })
@@ -300,10 +310,14 @@ const specSchema = z
     replaceMember: replaceMemberSchema
       .optional()
       .describe(
-        'Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving.',
+        'Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving requests.',
       ),
     unpin: z
-      .object({ pin: pinIdSchema.describe('The pin to release, as shown in the status of the EtcdBackup.') })
+      .object({
+        pin: pinIdSchema.describe(
+          'The pin to release, which ends the protection of a backup from automatic deletion. The status of the EtcdBackup shows the id of the pin.',
+        ),
+      })
       .optional()
       .describe(
         'Confirms that a reported data loss or deletion does not need to be undone. This clears the alarm, and releases the pin that protects the earlier state from automatic deletion.',
@@ -311,7 +325,7 @@ const specSchema = z
     removeOldData: removeOldDataSchema
       .optional()
       .describe(
-        'Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet. The StatefulSet keeps running.',
+        'Deletes the old data that earlier restores have left on the volumes of a StatefulSet, in the folders before-restore-* and restore-*. The StatefulSet keeps running.',
       ),
     activeDeadlineSeconds: z
       .int()
@@ -334,7 +348,7 @@ const specSchema = z
     rules(
       [
         `${countOf(...TASK_TYPES)} == 1`,
-        `set exactly one of ${TASK_TYPES.join(', ')}; write a type without fields as snapshot: {}`,
+        `set exactly one of ${TASK_TYPES.join(', ')}; for a type that has no fields, write an empty object, as in snapshot: {}`,
       ],
       [
         'has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))',
@@ -366,13 +380,13 @@ export type PlannedMember = z.infer<typeof memberSchema>;
 export type VolumePlace = z.infer<typeof placeSchema>;
 
 const planSchema = z.object({
-  id: z.string().describe(`The value of the annotation ${APPROVAL} that approves this plan.`),
+  id: z.string().describe(`The id of this plan. To approve the plan, set the annotation ${APPROVAL} to this id.`),
   summary: z.string().describe('A summary of what the task will do.'),
   timeline: revisionSchema.optional().describe('The backup history (timeline) that contains the target revision.'),
   revision: countSchema.optional().describe('The revision whose data the task restores.'),
   source: plannedSourceSchema
     .optional()
-    .describe('The repository of restore.source. The approval is valid only for this repository.'),
+    .describe('The backups that restore.source refers to. An approval of this plan is valid only for these backups.'),
   changes: z
     .array(z.string())
     .optional()
@@ -382,7 +396,12 @@ const planSchema = z.object({
     .array(z.string())
     .optional()
     .describe('The controllers that must be paused before the plan is approved.'),
-  confirmation: z.string().optional().describe('A token that identifies the planned changes to the restorer service.'),
+  confirmation: z
+    .string()
+    .optional()
+    .describe(
+      'A token that identifies the planned changes. The operator sends it to the restorer service, which writes the changes.',
+    ),
   target: z
     .enum(['SameCluster', 'OtherCluster', 'Unknown'])
     .optional()
@@ -403,7 +422,7 @@ const planSchema = z.object({
     .array(
       z.object({
         id: z.string().describe('The id of the warning, such as encryptionKeysMissing.'),
-        message: z.string().describe('The text of the warning, as it appears in warnings.'),
+        message: z.string().describe('The text of the warning, as it appears in plan.warnings.'),
       }),
     )
     .optional()
@@ -464,7 +483,7 @@ const statusSchema = z.object({
       'The current step of a restore or a member replacement. After an interruption, the task continues with this step.',
     ),
   stepStartedAt: timeSchema.optional().describe('When the current step began.'),
-  failure: z.string().optional().describe('Why a restore or a member replacement is being aborted.'),
+  failure: z.string().optional().describe('The reason why a restore or a member replacement is being aborted.'),
   progress: z.string().optional().describe('The progress of the current step.'),
   raisedRevision: revisionSchema
     .optional()
@@ -480,11 +499,14 @@ const statusSchema = z.object({
     .object({
       timeline: revisionSchema.optional().describe('The backup history (timeline) that contains the revision.'),
       revision: countSchema.optional().describe('The revision that was backed up, pinned, verified or restored.'),
-      pin: z.string().optional().describe('The id of the pin that the task made.'),
+      pin: z
+        .string()
+        .optional()
+        .describe('The id of the pin that the task created. A pin protects a point in time from automatic deletion.'),
       keys: countSchema.optional().describe('The number of keys that were written or deleted.'),
       freeBytes: countSchema
         .optional()
-        .describe('The free disk space after etcd has started, on the restored volume that has the least.'),
+        .describe('The free disk space on the fullest of the restored volumes, after etcd has started.'),
     })
     .optional()
     .describe('The result of the task.'),

@@ -11,7 +11,7 @@ export const sourceShape = {
         .min(1)
         .max(200)
         .describe(
-          'The name of the repository. If an EtcdBackup wrote the backups, this is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote them, this is its `--cluster-name`.',
+          'The name under which the backups are stored (the repository). If an EtcdBackup wrote the backups, the name is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote the backups, the name is the `--cluster-name` of that daemon.',
         ),
       store: storeNameSchema
         .optional()

@@ -57,7 +57,7 @@ const START_MS_MAX = 60_000;
 const RETURN_MS_MAX = 150_000;
 const PROBING = 'Checking that the Jobs can run and read the backups.';
 const FILLING = 'etcd is stopped. Restoring the data to the volumes.';
-const NOT_STOPPED = 'This task has not stopped etcd, and its data is unchanged.';
+const NOT_STOPPED = 'This task has not stopped etcd, and the data of etcd is unchanged.';
 const JOBS_REMEDY = 'Use restore.jobs to set the resources and scheduling of the Jobs.';
 
 const STEPS: Record<Step, Advance> = {
@@ -115,7 +115,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   if (run.task.spec.backupName !== undefined) run.cluster();
   run.takeTurn();
   const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
-  if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The source');
+  if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The repository in restore.source');
   if (run.task.spec.restore!.keepPassword === true) {
     // The etcd users that the EtcdBackup specifies may have changed since the restore was planned.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
@@ -138,15 +138,17 @@ async function probe(run: TaskRun): Promise<number> {
     const refusal = set.spec.replicas === 0 ? undefined : await podsOf(run, set).refusal();
     if (refusal !== undefined) {
       throw new TaskFailure(
-        `The pods of ${set.metadata.name} could not be created again: ${refusal} Correct the StatefulSet, or scale it to 0 yourself to restore it anyway.`,
+        `The pods of ${set.metadata.name} could not be created again after the restore: ${refusal} Correct the StatefulSet. To restore its data anyway, scale the StatefulSet to 0 yourself.`,
       );
     }
     const jobs = await new VolumeJobs(run).ensure('probe', set);
     if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
-  const then = hasSource(run) ? 'pinning the point in time' : 'pinning the moment';
-  return await goTo(run, 'Save', { message: `Measuring the volumes, and ${then}.` });
+  return await goTo(run, 'Save', {
+    message:
+      'Measuring the free space on the volumes, and pinning the backups that the restore needs (protecting them from deletion).',
+  });
 }
 
 /** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed. @throws TaskFailure */
@@ -177,7 +179,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
   // Look up the database sizes again. They cannot be read from the stored plan, because the CRDs of version 0.8 drop those fields.
   const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
-  if (state === undefined) return await planAgain(run, 'The source');
+  if (state === undefined) return await planAgain(run, 'The repository in restore.source');
   await refuseBeforeStop(run, reports, state.database);
   if (!hasSource(run)) await pin(run, 'restored by', moment);
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
@@ -228,7 +230,10 @@ async function raiseAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
-  if (bumped === undefined) throw new TaskFailure('The restorer did not return a bumped revision.');
+  if (bumped === undefined)
+    throw new TaskFailure(
+      'The restorer service did not return the bumped revision at which the restored etcd should start.',
+    );
   return bumped.revision;
 }
 
@@ -253,7 +258,7 @@ async function fill(run: TaskRun): Promise<number> {
   const jobs = await new VolumeJobs(run).ensure('fill', set);
   if (!(await areDone(run, jobs, FILLING))) return POLL_MS;
   const result = { ...run.status.result, freeBytes: await roomAfterStart(run, jobs.reports) };
-  return await goTo(run, 'Swap', { result, message: 'Moving the old data aside.' });
+  return await goTo(run, 'Swap', { result, message: 'Moving the old data into a separate folder on each volume.' });
 }
 
 /** Replaces the old data with the restored data on all volumes. No member may run until every volume has the restored data. */
@@ -277,7 +282,7 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
   const progress = `Swap: ${done}/${memberCount(run)}`;
-  const state = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} have it.`;
+  const state = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} members have it.`;
   if (failed !== undefined) {
     await run.save({
       progress,
@@ -305,7 +310,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
     await run.showProgress('Start', `Starting the members. ${missing}`);
     return POLL_MS;
   }
-  return await goTo(run, 'Check', { message: 'Waiting for the members.' });
+  return await goTo(run, 'Check', { message: 'Waiting for the members to serve requests.' });
 }
 
 async function check(run: TaskRun): Promise<number | undefined> {
@@ -320,7 +325,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
   if (state === 'wrong') return await fail(why);
   if (state === 'serves') {
     const message = [
-      `etcd serves the state of revision ${plan?.revision}${plan?.source ? ` of ${plan.source.repository}` : ''} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`,
+      `etcd serves the state of revision ${plan?.revision}${plan?.source ? ` of ${plan.source.repository}` : ''}. Its revision was bumped to ${raisedRevision}. ${why} ${describeOldData(run)}`,
       ...(plan?.findings ?? []).flatMap((one) => (one.id.startsWith('encryptionKeys') ? one.message : [])),
       ...describeTightRoom(run),
       ...describeV2Keys(plan ?? {}, asideName(restoreId(run))),
@@ -328,7 +333,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
   }
   if (stepMs(run) > CHECK_MS_MAX) return await fail(`The restored etcd did not pass its check. ${why}`);
-  await run.showProgress('Check', `Waiting for the members. ${why}${plannedLockout(plan)}`);
+  await run.showProgress('Check', `Waiting for the members to serve requests. ${why}${plannedLockout(plan)}`);
   return POLL_MS;
 }
 
@@ -382,7 +387,9 @@ async function undo(run: TaskRun): Promise<number | undefined> {
     return await unchecked('The StatefulSet was deleted.');
   }
   if (plan.wasStopped === true) {
-    return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
+    return await end(
+      'The data of etcd is unchanged. The StatefulSet stays stopped, because it was already stopped before the task.',
+    );
   }
   // If another controller or a user has scaled the StatefulSet to a different size, keep that size.
   if (set.spec.replicas !== 0 && set.spec.replicas !== memberCount(run)) {
@@ -396,17 +403,17 @@ async function undo(run: TaskRun): Promise<number | undefined> {
       : unchecked(why));
   }
   if (stepMs(run) >= (missing === undefined ? RETURN_MS_MAX : START_MS_MAX)) {
-    return await end(`No data was replaced, but not all members are back. ${why}`);
+    return await end(`No data was replaced, but not all members are serving again. ${why}`);
   }
   await run.showProgress(
     'Undo',
-    `${failure} Waiting for the old members. ${missing ?? (await podsOf(run, set).trouble()) ?? ''}`.trim(),
+    `${failure} Waiting for the members to start again with their old data. ${missing ?? (await podsOf(run, set).trouble()) ?? ''}`.trim(),
   );
   return POLL_MS;
 }
 
 function describeOldData(run: TaskRun): string {
-  const where = run.status.step === 'Swap' ? 'still in its place, or in' : 'in';
+  const where = run.status.step === 'Swap' ? 'still in its original location, or in' : 'in';
   return `The old data is ${where} ${asideName(restoreId(run))} in each data directory.`;
 }
 
@@ -417,7 +424,7 @@ function describeUndo(run: TaskRun): string {
     last === undefined
       ? ''
       : `create a restore with to: { pin: ${last} }${hasSource(run) ? ' and no source' : ''}, or `;
-  return `${describeOldData(run)} To undo the restore, ${byPin}stop all members and replace the restored files with the content of that folder.`;
+  return `${describeOldData(run)} To undo the restore, ${byPin}stop all members and replace the restored files with the old data.`;
 }
 
 function memberCount({ status }: TaskRun): number {

@@ -43,7 +43,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
   const namedIn = hasBackup ? 'the EtcdBackup' : 'restore.etcd';
   const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
   if (names.length === 0) {
-    const idle = `restore.keepPassword has no effect, because ${namedIn} names no user.`;
+    const idle = `restore.keepPassword has no effect, because ${namedIn} names no etcd user.`;
     return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [idle] : [] };
   }
   const comparison = lastComparison.then(() => runAsPodJob(() => compareWithFull(run, full), run.operator));
@@ -109,20 +109,24 @@ export function judgePasswords(
     absent === ''
       ? [
           `The password of ${other} in the restored state differs from the Secret, so probes and clients that use the Secret would be locked out.`,
-          `To keep the password of the Secret, set restore.keepPassword: ${keeping}.`,
+          `To keep using the password that is in the Secret, set restore.keepPassword: ${keeping}.`,
         ]
       : [
           `The restored state has no user ${absent} with a password.`,
-          `Set a user of the restored state in ${namedIn}, or choose a later point in time.`,
+          `In ${namedIn}, name a user that exists in the restored state, or choose a later point in time.`,
         ];
   const locksOut = absent === '';
   if (keepPassword === false) {
-    return { kept, locksOut, warnings: [`${cause} Correct the credentials while etcd is stopped.`, ...warnings] };
+    return {
+      kept,
+      locksOut,
+      warnings: [`${cause} Correct the credentials while the restore has etcd stopped.`, ...warnings],
+    };
   }
   const isRefused = keepPassword === true;
   const outcome = isRefused
     ? 'Otherwise, the task will fail when it is approved.'
-    : 'If you approve this task instead, correct the credentials while etcd is stopped.';
+    : 'If you approve this task instead, correct the credentials while the restore has etcd stopped.';
   const lockout = `${cause} ${remedy}`;
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }

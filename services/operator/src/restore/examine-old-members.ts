@@ -36,7 +36,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
       ? run.cluster()
       : await ownCluster(run, { api, set, members: planned, pods: await pods.existing() });
     if (cluster === undefined) {
-      throw new TaskWaits('No EtcdBackup names the credentials of this etcd.');
+      throw new TaskWaits('The task has no credentials for this etcd, because no EtcdBackup specifies them.');
     }
     const { members, quorum } = assessCluster(
       await readMembers(await context.etcd.accessOf(cluster), { hash: 'never', signal }),

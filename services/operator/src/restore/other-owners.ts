@@ -10,7 +10,7 @@ export function pauseFirst({ metadata }: StatefulSet): string[] {
     .filter(({ controller }) => controller !== false)
     .map(({ apiVersion, kind, name: owner }) => {
       const [group] = apiVersion.split('/');
-      return `${kind} ${owner} (${group}) owns ${name}: pause its reconciliation, or scale its operator to 0, until the task has ended.`;
+      return `${kind} ${owner} (${group}) owns ${name}. Until the task has ended, pause the reconciliation of ${owner}, or scale the operator that manages it to 0.`;
     });
   const argo = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
   if (argo !== undefined) {
@@ -22,7 +22,9 @@ export function pauseFirst({ metadata }: StatefulSet): string[] {
   ]) {
     const [owner, namespace] = ['name', 'namespace'].map((label) => labels[`${group}.toolkit.fluxcd.io/${label}`]);
     if (owner !== undefined) {
-      lines.push(`Flux manages ${name}: run "flux suspend ${kind} ${owner} -n ${namespace}" until the task has ended.`);
+      lines.push(
+        `Flux manages ${name}: run "flux suspend ${kind} ${owner} -n ${namespace}", and resume Flux only after the task has ended.`,
+      );
     }
   }
   return lines;

@@ -106,9 +106,15 @@ test('a log on a volume of its own is found', () => {
 
 test.for<[string, StatefulSet, object?]>([
   ['has 2 replicas, but the task specifies 1', setOf(PLAIN), { replicas: 1 }],
-  ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=$(NODE)'] })],
-  ['Name the container', setOf({ ...PLAIN, name: 'other' })],
-  ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=wal'] })],
+  [
+    'a --wal-dir whose value the operator cannot determine',
+    setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=$(NODE)'] }),
+  ],
+  ['Set restore.container to the container', setOf({ ...PLAIN, name: 'other' })],
+  [
+    'a --wal-dir whose value the operator cannot determine',
+    setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=wal'] }),
+  ],
   [
     'subPathExpr',
     setOf({ ...PLAIN, volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd', subPathExpr: '$(NODE)' }] }),
@@ -120,7 +126,7 @@ test.for<[string, StatefulSet, object?]>([
     setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] }),
   ],
   [
-    'a partition holds back its rollout',
+    'its rolling update has a partition',
     {
       ...setOf(PLAIN, { updateStrategy: { rollingUpdate: { partition: 1 } } }),
       status: { currentRevision: 'a', updateRevision: 'b' },

@@ -43,7 +43,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
     set.status?.currentRevision !== set.status?.updateRevision && set.spec.updateStrategy?.rollingUpdate?.partition;
   if (isOrdered(set) && isHeld) {
     throw new TaskFailure(
-      `${name} starts its pods in order, and a partition holds back its rollout, so its members cannot be started together. Set its updateStrategy.rollingUpdate.partition to 0.`,
+      `${name} starts its pods one at a time, and its rolling update has a partition. The task therefore cannot start all members together. Set its updateStrategy.rollingUpdate.partition to 0.`,
     );
   }
   if (replicas === 0) {
@@ -57,7 +57,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   // libetcd.sh).
   if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
     throw new TaskFailure(
-      `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data with one of the chart's own snapshots. Set disasterRecovery.enabled=false in its chart first.`,
+      `${name} has ETCD_DISASTER_RECOVERY set, so it would replace the restored data with one of the chart's own snapshots. Set disasterRecovery.enabled=false in its chart first.`,
     );
   }
   const hasUnreadSettings = flags.hasConfigFile || container.envFrom !== undefined;
@@ -128,7 +128,7 @@ export function etcdContainer({ metadata, spec }: StatefulSet, options: VolumeOp
   if (found !== undefined) return found;
   const names = containers.map(({ name }) => name).join(', ');
   throw new TaskFailure(
-    `Name the container of ${metadata.name} that runs etcd in ${taskFieldName(options)}.container: ${names}.`,
+    `Set ${taskFieldName(options)}.container to the container of ${metadata.name} that runs etcd. The containers are: ${names}.`,
   );
 }
 
@@ -170,7 +170,7 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
   const walDir = flags.get('wal-dir');
   if (walDir === UNRESOLVED || walDir?.startsWith('/') === false) {
     throw new TaskFailure(
-      `The container ${container.name} has a --wal-dir that cannot be read. Write it as a plain, absolute path.`,
+      `The container ${container.name} has a --wal-dir whose value the operator cannot determine. Write the value as a plain, absolute path.`,
     );
   }
   const placeOf = (path: string) =>

@@ -19,7 +19,7 @@ import { claimsOf } from './volume-claims.ts';
 import { planRoom } from './volume-room.ts';
 
 const NOT_PINNED =
-  'Another cluster writes to the repository of the EtcdBackup, so this task creates no pin there. The current data will remain only on the volumes.';
+  'Another cluster writes to the repository of the EtcdBackup, so this task cannot pin (keep) the current state in the backups. After the restore, the current data will remain only on the volumes.';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
@@ -97,7 +97,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     ...describeV2Keys({ v2Keys, members }),
   ];
   const owners = pauseFirst(set);
-  const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
+  const reached = latestObserved === undefined ? '' : `, which etcd had reached by ${latestObserved}`;
   const ofBackups = freshness === undefined ? '' : ` ${describeFreshness(freshness).en}.`;
   const effect =
     chosen.source === undefined
@@ -115,7 +115,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
         ({ name: member, peerUrls, data }) =>
           `restore ${member} (${peerUrls.join(', ')}) into ${data.path} on ${data.claim}`,
       ),
-      ...kept.map((user) => `give ${user} the password of the Secret`),
+      ...kept.map((user) => `give ${user} the password that is in the Secret`),
       'move the old data aside on each volume',
       `scale ${name} to ${members.length}, with a bumped revision`,
       'test reads and writes, and compare the members',
@@ -146,27 +146,35 @@ async function planTarget(run: TaskRun, found: Target) {
   const { name } = found.set.metadata;
   const target = await judgeTarget(found, endpoints, run.reportedMembers());
   if (target === 'SameCluster') {
-    return { target, sentence: `The StatefulSet is the etcd of the backup ${backupName}.`, warnings: [] };
+    return {
+      target,
+      sentence: `The StatefulSet runs the etcd that the EtcdBackup ${backupName} backs up.`,
+      warnings: [],
+    };
   }
-  const source = `the etcd of the backup ${backupName}, which is at ${endpoints.join(', ')}`;
+  const source = `the etcd at ${endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
   if (target === 'Unknown') {
-    const sentence = `It is unknown whether the StatefulSet is the etcd of the backup ${backupName}.`;
+    const sentence = `It is unknown whether the StatefulSet runs the etcd that the EtcdBackup ${backupName} backs up.`;
     return { target, sentence, warnings: [`Make sure that ${name} is ${source}.`] };
   }
   if (restore?.allowOtherCluster !== true) {
     throw new TaskFailure(
-      `The StatefulSet ${name} is not ${source}. Nothing was changed. To replace its keys and users by those of the backup, create a task with restore.allowOtherCluster: true.`,
+      `The StatefulSet ${name} is not ${source}. Nothing was changed. To replace the keys and users of ${name} with those in the backup anyway, create a task with restore.allowOtherCluster: true.`,
     );
   }
   const warnings = [
-    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. The current state of ${name} is not pinned, and its clients must be restarted.`,
+    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. The current state of ${name} is not saved in any backup by this task, and its clients must be restarted.`,
   ];
   if (await lacksCertificates(run, found)) {
     warnings.push(
-      `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless ${name} accepts the certificates of the backup ${backupName}.`,
+      `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless ${name} accepts the client certificate of the EtcdBackup ${backupName}.`,
     );
   }
-  return { target, sentence: `The StatefulSet is NOT the etcd of the backup ${backupName}.`, warnings };
+  return {
+    target,
+    sentence: `The StatefulSet does NOT run the etcd that the EtcdBackup ${backupName} backs up.`,
+    warnings,
+  };
 }
 
 /**
@@ -186,7 +194,7 @@ async function peerWarnings(
   const service = await operator.api.get<Service>(`${corePath(set.metadata.namespace, 'services')}/${serviceName}`);
   if (service?.spec.publishNotReadyAddresses === true) return [];
   return [
-    `The DNS name of each member resolves only after its pod is ready. If their readiness probe needs a quorum, they will never become ready: set publishNotReadyAddresses on the Service ${serviceName} first.`,
+    `The DNS name of each member resolves only after its pod is ready. If the readiness probe needs a quorum, the pods will never become ready. To prevent this, set publishNotReadyAddresses on the Service ${serviceName} first.`,
   ];
 }
 
@@ -206,7 +214,7 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
     const { store } = run.operator.backups.get({ ...metadata, name: spec.backupName! })?.spec ?? {};
     const former = JSON.stringify({ repository: `${metadata.namespace}_OLD-NAME`, store });
     throw new TaskFailure(
-      `${describeThrown(error, run.surface)} If this EtcdBackup had a different name or store at that time, set the old repository in restore.source, as in ${former}.`,
+      `${describeThrown(error, run.surface)} If this EtcdBackup had a different name or store at the point in time that you want to restore, set the old repository in restore.source, as in ${former}.`,
     );
   }
 }

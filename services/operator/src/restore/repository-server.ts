@@ -145,7 +145,7 @@ async function answer(
     !key.replace(/\/$/, '').split('/').every(isKeyPart)
   ) {
     const refusal = new EtcdOpsError('STORE_CREDENTIALS', {
-      message: 'The operator does not serve this object to this Job',
+      message: 'This Job is not allowed to download the requested backup file from the operator',
     });
     return void response.writeHead(403).end(JSON.stringify(failureOf(refusal)));
   }

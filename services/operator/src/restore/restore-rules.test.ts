@@ -43,7 +43,10 @@ const TROUBLES: Readonly<Record<string, (cluster: ModelCluster, step: string, me
 async function turn(cluster: ModelCluster, die: number): Promise<void> {
   const [part, rest] = [die % 8, Math.floor(die / 8)];
   // The model has no etcd that could answer a restore that is given up.
-  if (cluster.task.status?.step === 'Undo' && cluster.task.status.message?.endsWith('old members.') === true) {
+  if (
+    cluster.task.status?.step === 'Undo' &&
+    cluster.task.status.message?.endsWith('start again with their old data.') === true
+  ) {
     cluster.nowMs += MINUTE_MS;
   }
   if (part < 3) await cluster.reconcile(part === 0 ? rest : Infinity);
@@ -260,6 +263,6 @@ test('a backup that another cluster keeps out of its repository restores without
   expect([step, result?.['pin'], plan?.warnings]).toEqual([
     'Fill',
     undefined,
-    [expect.stringContaining('creates no pin')],
+    [expect.stringContaining('cannot pin (keep) the current state')],
   ]);
 });

@@ -106,7 +106,7 @@ const ROWS: Record<string, Row> = {
   'another etcd is restored, and only that of the backup answers': {
     event: (scene) => (planOf(scene).target = 'OtherCluster'),
     phases: WAITS,
-    message: /No pod has an address/,
+    message: /No pod of the StatefulSet has an IP address/,
   },
   'another etcd is restored, and answers at its pod': {
     event: (scene) => {
@@ -149,8 +149,8 @@ test.for(Object.entries(ROWS))('a restore is judged by what it finds when %s', a
 
 test.for<[Partial<ModelMember>[], RegExp]>([
   [[{}, {}, {}], /unchanged, and all members are serving again/],
-  [[{}, {}], /not all members are back.*without etcd-2.*"podName":"etcd-2"/],
-  [[{}, { state: 'lost' }, { state: 'lost' }], /not all members are back.*"restore"/],
+  [[{}, {}], /not all members are serving again.*without etcd-2.*"podName":"etcd-2"/],
+  [[{}, { state: 'lost' }, { state: 'lost' }], /not all members are serving again.*"restore"/],
 ])('a cancelled restore reports the members %j', async ([members, message]) => {
   const cluster = new ModelCluster('Parallel');
   using _ = new ModelEtcd(members.map((member, index) => ({ name: `etcd-${index}`, ...member })));

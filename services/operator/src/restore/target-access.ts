@@ -17,7 +17,7 @@ export async function accessToOther(run: TaskRun, target: Target): Promise<Clust
   const own = await ownCluster(run, target);
   if (own !== undefined) return { ...source, endpoints: own.endpoints, ...(own.tls && { tls: own.tls }) };
   const endpoints = podEndpoints(run, target);
-  if (endpoints.length === 0) throw new TaskWaits('No pod has an address yet.');
+  if (endpoints.length === 0) throw new TaskWaits('No pod of the StatefulSet has an IP address yet.');
   return { ...source, endpoints, ...(tls && usesTls(run, target) && { tls }) };
 }
 

@@ -120,7 +120,7 @@ async function afterFullVolume() {
   await cluster.reconcile();
   const [, full, slow] = cluster.jobs.values();
   cluster.endJob(0, 'Complete');
-  cluster.setJobPod(full!, 'Failed', `DISK_FAILED: ${NO_ROOM}: the new data has filled it`);
+  cluster.setJobPod(full!, 'Failed', `DISK_FAILED: ${NO_ROOM}: the new data has filled the volume`);
   cluster.setJobPod(slow!, 'Running');
   await cluster.reconcile();
   await cluster.reconcile();

@@ -45,7 +45,7 @@ export async function planRoom(run: TaskRun, members: readonly PlannedMember[], 
     .filter(({ neededBytes = 0, capacityBytes = Infinity }) => neededBytes > capacityBytes)
     .map(
       ({ claim }) =>
-        `The claim ${claim} is too small. The task will fail, unless the disk is larger than the claim reports.`,
+        `The PersistentVolumeClaim ${claim} is too small. The task will fail, unless the disk is larger than the claim reports.`,
     );
   return { volumes, sentence: sentences.join(' '), warnings };
 }
@@ -74,7 +74,7 @@ export async function refuseBeforeStop(
 ): Promise<void> {
   for (const { claims, neededBytes, freeBytes, releasedBytes } of await disksOf(run, reports, database)) {
     if (freeBytes + releasedBytes >= neededBytes) continue;
-    const sizes = `the new data and etcd's log need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
+    const sizes = `the new data and etcd's WAL need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
     // If the restore rewrites the database, its final size is not known in advance.
     const doubt =
       database.unpackedBytes === undefined
@@ -107,7 +107,7 @@ export function describeTightRoom(run: TaskRun): string[] {
   const { freeBytes = Infinity } = run.status.result ?? {};
   if (freeBytes >= LOG_GROWTH_BYTES) return [];
   return [
-    `A volume has only about ${formatBytes(freeBytes)} left, and etcd's log will grow by ${formatBytes(LOG_GROWTH_BYTES)} or more. Enlarge the volume soon, or remove the old data: ${removalCommand(run)}.`,
+    `A volume has only about ${formatBytes(freeBytes)} left, and etcd's WAL will grow by ${formatBytes(LOG_GROWTH_BYTES)} or more. Enlarge the volume soon, or remove the old data: ${removalCommand(run)}.`,
   ];
 }
 
@@ -147,9 +147,9 @@ function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly 
   return [
     `Free up space on that disk, or enlarge the claim if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
     oldBytes !== 0 &&
-      `Or remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left there: ${removalCommand(run)}.`,
+      `You can also remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left on the volume: ${removalCommand(run)}.`,
     podName !== undefined &&
-      `Or discard this member's data, and continue with an empty volume: \`${kubectl} delete ${claimsOf(
+      `You can also discard this member's data, and continue with an empty volume: \`${kubectl} delete ${claimsOf(
         run.status.plan!.members![0]!,
       )
         .map((claim) => `pvc/${claim}`)

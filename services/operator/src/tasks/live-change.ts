@@ -52,7 +52,8 @@ export interface LiveChange {
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
   // Show a message first, because planning takes minutes with a large database.
-  if (run.status.phase === undefined) await run.save({ message: 'Reading the backups to make a plan.' });
+  if (run.status.phase === undefined)
+    await run.save({ message: 'Reading the backups to find out which keys must change.' });
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {
     if (await finishIfRecorded(run, change)) return undefined;
@@ -66,7 +67,7 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
     if (!run.isApproved) return undefined;
     run.cluster();
     run.takeTurn();
-    await run.begin({ message: 'Writing the approved plan.' });
+    await run.begin({ message: 'Writing the approved changes to etcd.' });
   }
   let answer: LiveAnswer;
   try {
@@ -92,12 +93,16 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
     const kept =
       held.length === 0
         ? ''
-        : ` These keys are attached to other active leases and were not changed: ${shortened(held).join(', ')}.`;
-    return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.${kept}`, {
-      timeline,
-      revision,
-      keys: 0,
-    });
+        : ` These keys were not changed, because they are now attached to a different, active lease: ${shortened(held).join(', ')}.`;
+    return await run.finish(
+      'Succeeded',
+      `Nothing is left to write to bring the selected keys back to revision ${revision}.${kept}`,
+      {
+        timeline,
+        revision,
+        keys: 0,
+      },
+    );
   }
   const counts = [...Map.groupBy(changes, ({ action }) => action)].map(([action, { length }]) => `${action} ${length}`);
   const missing = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed' || one.reason === 'held');
@@ -147,7 +152,9 @@ async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boo
   await finishWritten(
     run,
     outcome,
-    missing === 0 ? undefined : `${missing} keys were not restored. Create another task to see which keys.`,
+    missing === 0
+      ? undefined
+      : `${missing} keys were not restored. Create the same task again, and its plan will list these keys.`,
   );
   return true;
 }
@@ -158,8 +165,8 @@ async function finishWritten(
   failure: string | undefined,
 ): Promise<undefined> {
   const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };
-  const undoing = undo === undefined ? '' : ` A rollback to revision ${undo.revision} undoes this.`;
-  const outcome = failure ?? `The keys match revision ${revision}.`;
+  const undoing = undo === undefined ? '' : ` To undo this task, roll back to revision ${undo.revision}.`;
+  const outcome = failure ?? `The selected keys match revision ${revision}.`;
   return await run.finish(
     failure === undefined ? 'Succeeded' : 'Failed',
     `Keys written: ${written}. ${outcome}${undoing}`,

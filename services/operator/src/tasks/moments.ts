@@ -42,7 +42,10 @@ export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, 
   const found = findPin(pins, wanted);
   if (found !== undefined) return found;
   const newest = records.slice(-PINS_NAMED_MAX).map(({ id, reason }) => `${id} (${reason})`);
-  const known = newest.length === 0 ? 'Nothing is pinned.' : `Its newest pins are: ${newest.join(', ')}.`;
+  const known =
+    newest.length === 0
+      ? 'Nothing is pinned.'
+      : `The newest pins (backups that are protected from deletion) are: ${newest.join(', ')}.`;
   throw new TaskFailure(`${owner} has no pin ${wanted}. ${known}`);
 }
 

@@ -29,7 +29,7 @@ export async function advancePin(run: TaskRun): Promise<undefined> {
   const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;
   const { timeline, revision } = await planDespiteLoss(run, await momentFields(run, at));
   const pin = await pinOnce(run, { purpose: 'pin', name, reason, timeline, revision, until });
-  const message = `Revision ${pin.revision} of timeline ${pin.timeline} is pinned as ${pin.id}.`;
+  const message = `Revision ${pin.revision} of timeline ${pin.timeline} is pinned as ${pin.id}. The pin protects it from automatic deletion.`;
   const result = { pin: pin.id, timeline: pin.timeline, revision: pin.revision };
   return await run.finish('Succeeded', isCurrent ? message : `${message} ${NOT_THE_PRESENT}`, result);
 }

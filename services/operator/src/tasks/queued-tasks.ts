@@ -42,7 +42,9 @@ export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema>
   if (job === undefined) return undefined;
   const { timeline, revision } = fullSchema.parse(job.summary ?? {});
   if (revision === undefined) {
-    throw new TaskFailure('The uploader finished without uploading a full snapshot. See its log for the reason.');
+    throw new TaskFailure(
+      'The uploader service finished without uploading a full snapshot. See the log of that service for the reason.',
+    );
   }
   return { timeline, revision };
 }
@@ -58,7 +60,7 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const { verdict, proofs, findings } = proofSchema.parse(job.summary);
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
-  if (proofs.length === 0) throw new TaskFailure('There is no backup chain to test.');
+  if (proofs.length === 0) throw new TaskFailure('There is no backup to test.');
   // Consider only the newest timeline (the backup history since etcd was last restored or replaced), because earlier timelines reuse
   // revision numbers for different data. The object key of a full snapshot begins with its cluster and timeline.
   const present = dirname(proofs.at(-1)!.full ?? '');
@@ -67,12 +69,12 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   )?.provenTo;
   const proven =
     revision === undefined
-      ? 'No revision has been compared with etcd yet.'
+      ? 'The restored data has not been compared with etcd yet.'
       : `A test restore matched etcd up to revision ${revision}.`;
   const open = proofs.at(-1)?.problem;
   return await run.finish(
     'Succeeded',
-    `The backups are intact. ${proven}${open === undefined ? '' : ` The newest chain: ${open}.`}`,
+    `The backups are intact. ${proven}${open === undefined ? '' : ` The test of the newest backup reported: ${open}.`}`,
     { revision },
   );
 }
@@ -109,11 +111,14 @@ async function submitAndPoll(
   const id = run.task.metadata.uid;
   const job = run.status.phase === 'Running' ? await fetchJob(run, id) : undefined;
   if (run.cancellation !== undefined && job?.state !== 'done') {
-    throw new TaskFailure(`${run.cancellation} The services may still complete the work that the task requested.`);
+    throw new TaskFailure(
+      `${run.cancellation} The etcd-ops services may still complete the work that the task requested.`,
+    );
   }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);
-  if (job?.state === 'failed') throw new TaskFailure(why ?? 'The services stopped retrying the task.');
+  if (job?.state === 'failed')
+    throw new TaskFailure(why ?? 'The task failed, and the etcd-ops services have stopped retrying it.');
   if (job?.state === 'done') return job;
   if (run.status.phase !== 'Running') await run.begin({ message });
   else await run.save({ message: describeJob(job, message) });

@@ -72,7 +72,9 @@ export async function runTasks(
     if (cluster !== undefined) return cluster;
     const accepted = conditionIn(backup.status, 'Accepted');
     const why =
-      accepted?.status === 'False' ? `is not accepted: ${accepted.message}` : 'is not known to the restorers yet.';
+      accepted?.status === 'False'
+        ? `is not accepted: ${accepted.message}`
+        : 'has not been picked up by the restorer service yet.';
     throw new TaskWaits(`The EtcdBackup ${name} ${why}`);
   };
 
@@ -169,7 +171,10 @@ async function advance(run: TaskRun): Promise<number | undefined> {
     try {
       // A running task handles its own cancellation, because only some steps can stop safely.
       if (run.status.phase !== 'Running' && run.cancellation !== undefined) {
-        const waited = run.status.phase === 'AwaitingApproval' ? 'Its plan was not carried out.' : run.status.message;
+        const waited =
+          run.status.phase === 'AwaitingApproval'
+            ? 'The task was still waiting for approval, so its plan was not carried out.'
+            : run.status.message;
         throw new TaskFailure(`${run.cancellation} ${waited ?? ''}`.trim());
       }
       againMs = await ADVANCE[typeOf(run.task)](run);
@@ -216,7 +221,7 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
   }
   const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
   const why = isOutdated
-    ? 'The CRD of EtcdTask is from an earlier version. Apply the CRDs of the chart.'
+    ? 'The CRD of EtcdTask is from an earlier version. Apply the CRDs from the installed version of the Helm chart.'
     : describeThrown(error, run.surface);
   await run.save({ message: `Retrying after an error: ${why}` });
   throw error;

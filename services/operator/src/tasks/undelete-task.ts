@@ -63,12 +63,12 @@ export function volumeChanges({
 export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & VolumeReport): string[] {
   const { terminating = [], holders = [], missingReferences = [] } = summarizeNeeds(result);
   return [
-    ...terminating.map((name) => `the namespace ${name} is still being deleted`),
+    ...terminating.map((name) => `The namespace ${name} is still being deleted.`),
     ...holders.map(
       ({ name, finalizers }) =>
-        `${name} blocks the deletion of its namespace with the finalizer ${finalizers.join(', ')}`,
+        `${name} blocks the deletion of its namespace with the finalizer ${finalizers.join(', ')}.`,
     ),
-    ...missingReferences.map((name) => `${name} is needed, but does not exist`),
+    ...missingReferences.map((name) => `The restored objects refer to ${name}, which does not exist.`),
     ...[...pauseSteps(result), ...oldDiskSteps(result, []), ...policySteps(result)].map(({ text, commands }) =>
       `${text.en} ${shellSequence(commands.map(shellLine), ' ')}`.trim(),
     ),

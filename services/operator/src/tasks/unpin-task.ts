@@ -15,7 +15,7 @@ export async function advanceUnpin(run: TaskRun): Promise<undefined> {
     const { id, timeline, revision, endedBy, deletion } = await fetchPin(run, pin);
     if (endedBy === undefined && deletion === undefined) {
       throw new TaskFailure(
-        `The pin ${id} was not created for a data loss or a deletion, so a task cannot release it.`,
+        `The pin ${id} was not created for a data loss or a deletion. A task can release only the pins that such alarms create.`,
       );
     }
     const summary = `Releases the pin ${id}, which clears its alarm. The retention policy may then delete revision ${revision} of timeline ${timeline}.`;

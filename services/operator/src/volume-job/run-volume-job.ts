@@ -46,7 +46,7 @@ export async function runJob(
 function asLackOfRoom(error: unknown): EtcdOpsError | undefined {
   if (!(error instanceof Error)) return undefined;
   const why =
-    error instanceof LackOfRoom ? error.message : isDiskFull(error) ? 'the new data has filled it' : undefined;
+    error instanceof LackOfRoom ? error.message : isDiskFull(error) ? 'the new data has filled the volume' : undefined;
   return why === undefined
     ? asLackOfRoom(error.cause)
     : new EtcdOpsError('DISK_FAILED', { message: `${NO_ROOM}: ${why}` });

@@ -67,7 +67,7 @@ export async function openServedStore(
           throw isEtcdOpsError(cause)
             ? cause
             : new EtcdOpsError('STORE_FAILED', {
-                message: `The operator at ${url} does not answer. The network policies of this namespace must let the Job reach it`,
+                message: `The operator at ${url} does not answer. The network policies of this namespace must allow the Job to connect to the operator`,
                 cause,
               });
         }),
@@ -103,7 +103,11 @@ export async function openServedStore(
   const stat = async (key: string) => (JSON.parse(await textOf('stat', { key })) as ObjectInfo | null) ?? undefined;
   const sizeOf = async (key: string): Promise<number> => (await stat(key))?.bytes ?? 0;
   const refuse = (): Promise<never> =>
-    Promise.reject(new EtcdOpsError('STORE_CREDENTIALS', { message: 'A Job can only read its repository' }));
+    Promise.reject(
+      new EtcdOpsError('STORE_CREDENTIALS', {
+        message: 'A restore Job can read the backups, but cannot write to them',
+      }),
+    );
 
   return {
     description: `the store behind ${url}`,

@@ -85,7 +85,7 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
     warnings: chosen.warnings,
     source: {
       facts: { store: place, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
-      sentence: `The data comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision} of ${age}.`,
+      sentence: `The data comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision}, which dates from ${age}.`,
       authEnabled: full.manifest.authEnabled,
     },
   };

@@ -157,7 +157,7 @@ test.for(Object.keys(CHANGES))('an approval does not hold for %s', async (change
     scene.task.metadata.resourceVersion = '2';
     CHANGES[change]!(scene);
     const status = await scene.until(step === 'Stop' ? 'Undo' : 'AwaitingApproval');
-    expect(status.message).toMatch(/^The source has changed/);
+    expect(status.message).toMatch(/^The repository in restore\.source has changed/);
     expect([status.plan?.id === plan?.id, scene.set.spec.replicas]).toEqual(step === 'Stop' ? [true, 0] : [false, 3]);
   }
 });

@@ -65,7 +65,7 @@ test('a source refuses writes that its credentials would allow', async () => {
   const store = await openReadOnly({ provider: 'Local', bucket: scratch.path }, {
     openStore: async () => inner,
   } as never);
-  await expect(store.put('a', Buffer.from('other'))).rejects.toThrow('only reads');
-  await expect(store.delete(['a'])).rejects.toThrow('only reads');
+  await expect(store.put('a', Buffer.from('other'))).rejects.toThrow('cannot write to the backups');
+  await expect(store.delete(['a'])).rejects.toThrow('cannot write to the backups');
   expect(String(await store.get('a'))).toBe('kept');
 });

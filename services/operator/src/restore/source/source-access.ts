@@ -61,7 +61,9 @@ export function mayRead(namespace: string, repository: string, store: EtcdStore,
 export async function openReadOnly(spec: Repository['store'], context: Operator['context']): Promise<ObjectStore> {
   const store = await openUnregisteredStore(spec, context);
   const refuse = (): Promise<never> =>
-    Promise.reject(new EtcdOpsError('STORE_CREDENTIALS', { message: 'A restore only reads its source' }));
+    Promise.reject(
+      new EtcdOpsError('STORE_CREDENTIALS', { message: 'A restore cannot write to the backups that it restores from' }),
+    );
   return {
     description: store.description,
     capabilities: { conditionalPut: false, multipart: false, objectLock: false },

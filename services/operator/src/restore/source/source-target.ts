@@ -16,7 +16,7 @@ import type { Repository } from './source-access.ts';
 import { serviceEndpoint, taskCredentials } from './task-credentials.ts';
 
 const NOT_SAVED =
-  'The current data of the StatefulSet will remain only on its volumes, and its clients must be restarted.';
+  'After the restore, the current data of the StatefulSet will remain only on its volumes. You must restart the clients of this etcd.';
 
 interface PlannedTarget {
   target: NonNullable<TaskPlan['target']>;
@@ -34,7 +34,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   const { name } = found.set.metadata;
   const own = run.cluster();
   const target = await judgeTarget(found, own.endpoints, run.reportedMembers());
-  const etcd = `the etcd of the backup ${backupName}, which is at ${own.endpoints.join(', ')}`;
+  const etcd = `the etcd at ${own.endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
   if (target === 'OtherCluster') {
     throw new TaskFailure(
       `The StatefulSet ${name} is not ${etcd}. When restore.source is set, backupName must name the EtcdBackup of the StatefulSet itself, not that of the source. Leave out backupName if the StatefulSet has no EtcdBackup.`,
@@ -55,7 +55,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   }
   return {
     target,
-    sentence: `The backup ${backupName} pins the current state first, and continues after the restore.`,
+    sentence: `The EtcdBackup ${backupName} first pins the current state (keeps it in the backups), and resumes its backups after the restore.`,
     warnings,
   };
 }
@@ -85,7 +85,7 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
 }
 
 function describeWriter(backup: string): string {
-  return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as the source. Delete that EtcdBackup if this is a recovery drill. Nothing is pinned for this task, so the current data will remain only on the volumes.`;
+  return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as those in restore.source. If you are only practising a restore, delete that EtcdBackup. This task does not save the current state in the backups, so the current data will remain only on the volumes.`;
 }
 
 /**
@@ -107,8 +107,10 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
   const { backupName } = run.task.spec;
   const brought = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
   if ((auth ?? maintenanceAuth) !== undefined) return [brought];
-  if (tls?.certFile !== undefined) return [`${brought} The client certificate must name one of these users.`];
-  const keep = 'With restore.keepPassword: true, the user that you set gets the password from your Secret.';
+  if (tls?.certFile !== undefined)
+    return [`${brought} The common name (CN) of the client certificate must be one of these users.`];
+  const keep =
+    'With restore.keepPassword: true, that user gets the password from your Secret instead of the password in the backup.';
   throw backupName === undefined
     ? new TaskFailure(`${brought} Set one of these users in restore.etcd.auth. ${keep}`)
     : new TaskWaits(`${brought} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
@@ -127,7 +129,8 @@ export function savesReplacedState(run: TaskRun): boolean {
  */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   const state = await findApprovedState(run);
-  if (state === undefined) throw new TaskFailure('The source has changed since the plan was approved.');
+  if (state === undefined)
+    throw new TaskFailure('The repository in restore.source has changed since the plan was approved.');
   if (!savesReplacedState(run)) return state.bumped!.revision;
   await storeWaitingChanges(run);
   const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {

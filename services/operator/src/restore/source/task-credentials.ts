@@ -45,7 +45,7 @@ export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 't
 export async function accessWithoutBackup(run: TaskRun, target: Target): Promise<EtcdAccess> {
   const service = await serviceEndpoint(run, target);
   const endpoints = service === undefined ? podEndpoints(run, target) : [service];
-  if (endpoints.length === 0) throw new TaskWaits('No pod has an address yet.');
+  if (endpoints.length === 0) throw new TaskWaits('No pod of the StatefulSet has an IP address yet.');
   return { endpoints, ...(await taskCredentials(run)) };
 }
 
