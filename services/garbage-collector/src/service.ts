@@ -237,12 +237,12 @@ export function createGcMetrics(metrics: Metrics) {
     }),
     pending: metrics.gauge({
       name: 'gc_pending',
-      help: 'Number of expired backups that are not yet deleted. They were just marked for deletion, are in their grace period or are being read, or the store refused to delete them.',
+      help: 'Number of expired backups that are not yet deleted. This includes backups that were just marked for deletion, are in their grace period, or are being read. It also includes backups that the store refused to delete.',
       labels: { cluster: 'cluster', stage: STAGES },
     }),
     refused: metrics.counter({
       name: 'gc_refused_total',
-      help: 'Deletions that the store refused.',
+      help: 'Number of times that the backup store refused to delete an object.',
       labels: { cluster: 'cluster' },
     }),
     swept: metrics.counter({

@@ -13,7 +13,7 @@ export const garbageCollectorSettings = z.object({
     'How many copies to secondary stores run at the same time. Default: up to 8.',
   ),
   garbageCollectorOrphanGraceMs: integerSetting({ min: 60_000, max: 365 * 86_400_000, default: 86_400_000 }).describe(
-    'The age at which an unfinished upload is considered abandoned. Its uploaded parts are then deleted.',
+    'An unfinished upload that is older than this is considered abandoned, and its uploaded parts are deleted.',
   ),
 });
 

@@ -11,7 +11,9 @@ const progress = { phase: 'open', bytesDone: 0, bytesTotal: 1 };
 const OPENS = { read: 'view', parts: [], progress, next: `${NEXT}.0` };
 const FIRST = { read: 'view', parts: [{ json: JSON_PARTS.slice(0, 8), continues: true }], next: `${NEXT}.1` };
 const LAST = { read: 'view', parts: [{ json: JSON_PARTS.slice(8) }] };
-const GONE = { error: { code: 'USAGE', message: 'This page is no longer available', remedy: 'Ask again.' } };
+const GONE = {
+  error: { code: 'USAGE', message: 'This page of the results is no longer available', remedy: 'Ask again.' },
+};
 
 /** Reads with a restorer that gives these answers, one after the other. */
 function readsOf(answers: readonly object[]): { reads: RemoteReads; asked: string[] } {

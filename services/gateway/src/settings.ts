@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /** The shared description of the `gateway-writer` settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const WRITER =
-  'The NATS credentials of the user `gateway-writer`. A token can be used only with a NATS server on which no accounts are configured. If one of these credentials is set, the console can read and change running clusters. Otherwise, the console can read backups but not running clusters.';
+  'The NATS credentials of the user `gateway-writer`. A token can be used only with a NATS server on which no accounts are configured. If credentials for this user are set, the console can read and change running clusters. Without them, the console can only read backups.';
 
 /** The gateway's own settings. */
 export const gatewaySettings = z.object({

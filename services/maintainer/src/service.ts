@@ -113,7 +113,7 @@ export function createDefragMetrics(metrics: Metrics): { note(cluster: string, r
   });
   const moves = metrics.counter({
     name: 'defrag_leader_moves_total',
-    help: 'Leadership transfers before a defragmentation.',
+    help: 'Number of times that leadership was moved to another member, so that the former leader could be defragmented.',
     labels: { cluster: 'cluster' },
   });
   return {

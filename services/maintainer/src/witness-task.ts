@@ -41,7 +41,7 @@ export function createWitnessMetrics(metrics: Metrics) {
   return {
     taken: metrics.counter({
       name: 'witnesses_total',
-      help: 'Hashes recorded from etcd members to verify backups.',
+      help: 'Number of data hashes (HashKV) that were read from etcd members and saved. Backups are verified against these hashes.',
       labels,
     }),
     disagreements: metrics.counter({

@@ -62,7 +62,7 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
       if (!mapping.overlaps(new KeyMapping(prefix, toPrefix))) continue;
       throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
         message: {
-          en: `The mirror ${other} already writes to "${toPrefix}" at the target`,
+          en: `The mirror ${other} already writes to "${toPrefix}" in the target cluster`,
           zh: `镜像 ${other} 已在写入目标的 "${toPrefix}"`,
         },
         facts: { key: toPrefix },
@@ -81,7 +81,7 @@ async function refuseData({ keys, mapping }: ClaimOptions): Promise<void> {
     if (found === undefined) continue;
     const key = keyText(found.key);
     throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
-      message: `The target already has keys in the range of the mirror, such as ${key}`,
+      message: `The target cluster already has keys under the prefix to which the mirror would write, such as ${key}`,
       facts: { key },
     });
   }
@@ -93,7 +93,7 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
   if (known.equals(mapping) && source.cluster === cluster) return;
   throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
     message: {
-      en: `The mirror ${name} at the target copies ${source.cluster} (${known.toString()}), not ${cluster} (${mapping.toString()})`,
+      en: `The target cluster already has a mirror named ${name}. That mirror copies ${source.cluster} (${known.toString()}), not ${cluster} (${mapping.toString()})`,
       zh: `目标中的镜像 ${name} 复制的是 ${source.cluster}（${known.toString()}），而不是 ${cluster}（${mapping.toString()}）`,
     },
     facts: { key: toPrefix },
@@ -106,7 +106,7 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
 
 export function rangeChanged(key: string): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
-    message: `The mirror stopped because another client wrote ${key}, which is in the mirrored range`,
+    message: `The mirror stopped because another client wrote ${key} in the target cluster. Only the mirror may write to the mirrored keys`,
     facts: { key },
   });
 }
@@ -114,9 +114,10 @@ export function rangeChanged(key: string): EtcdOpsError {
 export function checkpointGone(): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
     message:
-      'The checkpoint of the mirror is missing: another client deleted it, or the target is a different cluster than before',
+      'The checkpoint of the mirror is missing. This is the key in the target cluster that records how far the mirror has copied. Either another client deleted the key, or the target is a different cluster than before',
     facts: { ofMirror: 'checkpoint-gone' },
-    remedy: 'Check --to-endpoints, then start the mirror again. If the range contains data, add --replace.',
+    remedy:
+      'Check --to-endpoints, then start the mirror again. If the target cluster already has keys under the mirrored prefix, add --replace to overwrite them.',
   });
 }
 
@@ -125,6 +126,6 @@ export function paused(name: string): EtcdOpsError {
     message: `The mirror ${name} is paused`,
     facts: { ofMirror: 'paused', name },
     remedy:
-      'Run `etcd-ops mirror resume` first, or use --revision or --time to choose which state of the source is written to the target.',
+      'Run `etcd-ops mirror resume` first. Alternatively, use --revision or --time to copy one specific state of the source cluster to the target cluster.',
   });
 }

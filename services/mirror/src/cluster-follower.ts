@@ -44,7 +44,7 @@ export class ClusterFollower {
 
 function compactedTooSoon(revision: number, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('ETCD_COMPACTED', {
-    message: `The mirror could not copy the source. In each of ${COPIES_MAX} attempts, the source compacted the revision that was being copied. The last attempt was at revision ${revision}`,
+    message: `The mirror could not copy the source cluster. In each of ${COPIES_MAX} attempts, the source cluster compacted the revision that was being copied. The last attempt was at revision ${revision}`,
     facts: { ofMirror: 'copy-compacted' },
     remedy:
       'Compact the source cluster less often until the initial copy is complete, or leave out --from-cluster to copy from a backup instead.',

@@ -93,7 +93,10 @@ test('a mirror that follows its own target stops, also when an earlier process w
       onRevisions: () => stop.abort(),
     });
   };
-  const refusal = { code: 'MIRROR_ONTO_SOURCE', message: expect.stringContaining('copy its own copies') as string };
+  const refusal = {
+    code: 'MIRROR_ONTO_SOURCE',
+    message: expect.stringContaining('copy the keys that it has just written') as string,
+  };
   await expect(follow(own)).rejects.toMatchObject(refusal);
   await expect(follow(earlier)).rejects.toMatchObject(refusal);
   // A source that is itself the target of a mirror with this name, and ranges without common keys.

@@ -72,12 +72,12 @@ function declare(metrics: Metrics) {
   const cluster = 'cluster' as const;
   const lag = metrics.gauge({
     name: 'mirror_lag_seconds',
-    help: 'Age of the newest change written to the target; 0 when the target has all changes.',
+    help: 'Age of the newest change that the mirror has written to the target cluster. The value is 0 when the target cluster has all changes.',
     labels: { cluster },
   });
   const revisionsBehind = metrics.gauge({
     name: 'mirror_revisions_behind',
-    help: 'Revisions read from the source and not yet written to the target.',
+    help: 'Number of revisions that the mirror has read from the source cluster, but not yet written to the target cluster.',
     labels: { cluster },
   });
   const delay = metrics.histogram({
@@ -88,7 +88,7 @@ function declare(metrics: Metrics) {
   });
   const changes = metrics.counter({
     name: 'mirror_changes_total',
-    help: 'Puts and deletions written to the target.',
+    help: 'Number of puts and deletes that the mirror has written to the target cluster.',
     labels: { cluster },
   });
   const foreign = metrics.counter({
@@ -98,7 +98,7 @@ function declare(metrics: Metrics) {
   });
   const states = metrics.gauge({
     name: 'mirror_state',
-    help: '1 for the series whose label names the current state of the mirror.',
+    help: 'The state of the mirror. There is one series for each state, and the series of the current state has the value 1.',
     labels: { cluster, state: STATES },
   });
   const differences = metrics.gauge({

@@ -37,7 +37,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   // Skip the check if the target has a checkpoint, because the check already passed before the initial copy.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
-    message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Nothing was copied, because a copy onto the source would delete the keys written since the backup`,
+    message: `The target has keys that were created at the same revisions as those of ${cluster}, so it may be the source itself. Nothing was copied. Mirroring a backup into its own source cluster would delete the keys that were written after that backup`,
     facts: { key: keyText(mapping.toPrefix) },
   });
 }
@@ -97,7 +97,7 @@ export async function unlessDenied<Result>(read: () => Promise<Result>): Promise
 export function selfMirrorError({ toPrefix }: KeyMapping): EtcdOpsError {
   return new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: {
-      en: 'The target is the source itself, and the mirror would copy its own copies',
+      en: 'The target is the source itself, and the source and target prefixes overlap. The mirror would endlessly copy the keys that it has just written',
       zh: '目标就是源本身，镜像会反复复制自己的副本',
     },
     facts: { key: keyText(toPrefix) },

@@ -134,7 +134,7 @@ export class RepositorySource {
     }
     if (reached < to) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: `The deltas of the source end at revision ${reached}, but the mirror needs the changes up to revision ${to}`,
+        message: `The incremental backups (deltas) of the source end at revision ${reached}, but the mirror needs the changes up to revision ${to}`,
       });
     }
   }

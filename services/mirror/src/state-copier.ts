@@ -127,12 +127,12 @@ export class StateCopier {
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
     throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
       message: {
-        en: `The target mirrors the cluster ${source.clusterId}, but the source is the cluster ${clusterId}`,
+        en: `The target mirrors the cluster ${source.clusterId}, but the source that you specified is a different cluster, with the ID ${clusterId}`,
         zh: `目标镜像的是集群 ${source.clusterId}，而源是 ${clusterId}`,
       },
       facts: { key: keyText(this.#options.mapping.toPrefix) },
       remedy: {
-        en: 'Check that --bucket and --cluster-name, or --endpoints, name the right source. To mirror a second source, give this mirror a name and a prefix of its own. If you use --from-cluster and the source cluster was restored, add --replace.',
+        en: 'Check that --bucket and --cluster-name, or --endpoints, name the right source. To mirror a second source, give this mirror its own --mirror-name and --to-prefix. If you use --from-cluster and the source cluster was restored, add --replace.',
         zh: '请检查 --bucket 与 --cluster-name，或 --endpoints；也可为此镜像指定单独的名称与前缀。使用 --from-cluster 且源做过恢复时，请加上 --replace。',
       },
     });

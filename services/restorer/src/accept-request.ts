@@ -72,7 +72,7 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
     },
     // The console and the Kubernetes operator show this text to their users, so it must not reveal the names of other clusters.
     remedy: {
-      en: 'Check the name. `etcd-ops status` shows the managed clusters.',
+      en: 'Check the cluster name. `etcd-ops status` shows the managed clusters.',
       zh: '请检查名称。`etcd-ops status` 可列出受管集群。',
     },
   });

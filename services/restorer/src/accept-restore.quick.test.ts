@@ -76,7 +76,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
         // No watcher runs, so the state of the cluster is unknown.
         warnings: [expect.stringMatching(/^It is unknown whether the cluster test/)],
         next: expect.stringMatching(
-          /^It is unknown whether .* Next: run the command from the field steps .* the data of revision 3,/,
+          /^It is unknown whether .* Next: run the command in the field "steps" .* the data of revision 3,/,
         ),
         steps: [
           expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
@@ -181,7 +181,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     test.for<[string, () => object]>([
       ['not valid', () => ({ allMembers: 'yes' })],
       ['not valid', () => ({ id: earlierId, allMember: true })],
-      ['Specify the data directory', () => ({})],
+      ['Set the field dataDir to the directory', () => ({})],
       ['Specify only one of revision', () => ({ id: randomUUID(), allMembers: true, revision: 2, snapshot: 'a' })],
       ['belongs to another request', () => ({ id: earlierId, allMembers: true, revision: 2 })],
     ])('finds a request that is refused with "%s" (%#)', async ([message, fields]) => {

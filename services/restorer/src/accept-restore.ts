@@ -31,7 +31,7 @@ const WAIT_MS_MAX = 270_000;
 const SPARE_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
 const NOT_AWAITED =
-  'The restore did not finish before this reply was due. To get the result, send the job id to etcdops.job. Repeating the request without the job id starts another restore.';
+  'The restore did not finish before this reply had to be sent. To get the result, send the job id to the NATS subject etcdops.job. Repeating the request without the job id starts another restore.';
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
 /** Time limit for a reply to a request without `wait`. It is below the five-second default timeout of `nats req`. */
@@ -188,7 +188,7 @@ function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> 
       code,
       message,
       remedy:
-        'Repeat the request after the first full snapshot has been uploaded. Run `etcd-ops status` to see why there is no full snapshot yet. If that command does show backups in a local directory, then this restorer service cannot access that directory.',
+        'Repeat the request after the first full snapshot has been uploaded. Run `etcd-ops status` to see why there is no full snapshot yet. If `etcd-ops status` shows that backups exist in a local directory, then the restorer service cannot access that directory.',
     };
   }
   const error = errorOfFailure(failure);

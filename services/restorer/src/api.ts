@@ -85,7 +85,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
     apiEndpoint({
       name: 'restore',
       description:
-        'Restores a cluster into data directories, and returns the job id. With wait, it also returns the result',
+        'Restores a cluster into data directories, and returns the job id. If the field wait is set, the reply also contains the result of the restore',
       request: restoreRequestSchema,
       answer: restoreAnswerSchema,
       timeoutOf: restoreTimeoutMs,
@@ -131,7 +131,8 @@ function readEndpoints(
   return [
     apiEndpoint({
       name: 'job',
-      description: 'Shows the state of a restore, snapshot or verification, selected by its id or its cluster',
+      description:
+        'Shows the state of a restore, snapshot or verification job. Select the job by its id or by its cluster',
       request: jobRequestSchema,
       answer: jobAnswerSchema,
       handler: async (request, { signal }) => {

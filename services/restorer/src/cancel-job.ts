@@ -21,7 +21,8 @@ const POLL_MS = 250;
 export function createCancelApi(context: Context, memory: ProgressMemory): ApiEndpoint {
   return apiEndpoint({
     name: 'cancel',
-    description: 'Cancels a restore, snapshot or verification by its id, and replies like `job`',
+    description:
+      'Cancels a restore, snapshot or verification by its id. The reply has the same format as the reply to a `job` request',
     request: cancelRequestSchema,
     answer: jobAnswerSchema,
     handler: ({ id }, { signal }) => cancelJob(id, context, memory, signal),

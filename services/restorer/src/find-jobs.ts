@@ -26,12 +26,15 @@ export async function findJob(
     const job = await readJob(id, context, memory, signal);
     if (job.cluster === (cluster ?? job.cluster) && job.kind === (kind ?? job.kind)) return job;
     throw usage({
-      en: 'The job with this id belongs to another cluster, or is of another kind',
+      en: 'The job with this id belongs to another cluster, or is of another kind, than the request specifies',
       zh: '该 ID 的任务属于其他集群或类型',
     });
   }
   if (cluster === undefined) {
-    throw usage({ en: 'Specify the cluster or the id of the job', zh: '请给出任务所属的集群或任务 ID' });
+    throw usage({
+      en: 'Specify either the id of the job, or the cluster to which the job belongs',
+      zh: '请给出任务所属的集群或任务 ID',
+    });
   }
   const recorded = (await jobsOf(cluster, context))
     .filter((job) => job.kind === (kind ?? job.kind))
@@ -90,7 +93,7 @@ function noJob(cluster: string, kind: string | undefined): EtcdOpsError {
       zh: `最近一周内没有受理过 ${cluster} 的此类任务`,
     },
     remedy: {
-      en: 'If you sent a request, no restorer received it. Send the request again.',
+      en: 'If you sent such a request, it did not reach the restorer service. Send the request again.',
       zh: '如果您发送过请求，则没有 restorer 记录到它。请重新发送。',
     },
   });

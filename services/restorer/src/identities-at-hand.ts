@@ -18,6 +18,9 @@ export async function checkIdentities(
   const { texts } = await readRecipients(encryption);
   if (texts.some((recipient) => identities.recipients.includes(recipient))) return true;
   throw new EtcdOpsError('IDENTITY_MISSING', {
-    message: { en: 'None of the key files can decrypt the new backups', zh: '没有任何密钥文件能解密新的备份' },
+    message: {
+      en: 'None of the configured key files can decrypt the new backups, because none matches the public keys to which backups are currently encrypted',
+      zh: '没有任何密钥文件能解密新的备份',
+    },
   });
 }

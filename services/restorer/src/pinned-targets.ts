@@ -110,7 +110,7 @@ async function holdOpen(opening: Promise<FileHandle>, path: string, pins: AsyncD
     if (codeOf(error) === 'ELOOP') throw refused(path, 'a directory in its path was replaced by a symbolic link');
     if (codeOf(error) === 'ENOTDIR') {
       // The message covers both a link and a file, because opening with O_DIRECTORY gives the same error for both.
-      throw refused(path, 'it, or a part of its path, is not a directory');
+      throw refused(path, 'this path, or one of its parents, is not a directory');
     }
     throw new EtcdOpsError('DISK_FAILED', {
       message: `Cannot open ${path}: ${codeOf(error) ?? 'failed'}`,

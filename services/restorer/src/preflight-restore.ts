@@ -126,7 +126,7 @@ export async function preflightRestore(
       task,
       warnings: [
         ...warnings,
-        `The restore could not be fully checked in advance, so the job may still be refused. ${failureOf(error).message}`,
+        `The restore could not be fully checked in advance, so it may still be refused when it starts. ${failureOf(error).message}`,
       ],
     };
   } finally {

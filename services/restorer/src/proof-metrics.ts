@@ -13,7 +13,7 @@ export function createProofMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const reports = metrics.counter({
     name: 'verify_reports_total',
-    help: 'Number of backup verifications, by verdict. The verdict partial means that the backups have gaps, or that this restorer cannot read some of them. The verdict failed means that a comparison found a mismatch.',
+    help: 'Number of backup verifications, by verdict. The verdict partial means that the backups have gaps, or that this process cannot read some of the backups. The verdict failed means that a comparison found a mismatch.',
     labels: { ...labels, verdict: VERDICTS },
   });
   const verifiedAt = metrics.gauge({
@@ -43,11 +43,15 @@ export function createProofMetrics(metrics: Metrics) {
   });
   const recoverySeconds = metrics.gauge({
     name: 'chain_recovery_seconds',
-    help: 'Recovery time in the newest test restore: from its start until etcd, running on the restored data, accepted a write. The value is 0 if no write was accepted.',
+    help: 'Recovery time of the newest test restore. It is measured from the start of the restore until the restored etcd accepted a write. The value is 0 if no write was accepted.',
     labels,
   });
   const merged = metrics.counter({ name: 'merged_deltas_total', help: 'Merged deltas created.', labels });
-  const mergedBytes = metrics.counter({ name: 'merged_delta_bytes_total', help: 'Bytes of merged deltas.', labels });
+  const mergedBytes = metrics.counter({
+    name: 'merged_delta_bytes_total',
+    help: 'Bytes of the deltas that were created by merging smaller deltas.',
+    labels,
+  });
   return {
     noteProof({ cluster, verdict, to, provenTo = to, provedAt, restoreMs, outcome }: ProofRecord): void {
       proofs.add({ cluster, verdict });

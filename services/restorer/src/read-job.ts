@@ -29,7 +29,7 @@ import { checkExpiry } from './start-deadline.ts';
 export function notQueued(): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: {
-      en: 'The restorer stopped or timed out before it queued the restore; nothing was restored',
+      en: 'The restorer service stopped or timed out before it queued the restore; nothing was restored',
       zh: 'restorer 在恢复任务排队之前已停止或超时；没有恢复任何内容',
     },
     remedy: { en: 'Send the request again.', zh: '请重新发送请求。' },
@@ -59,7 +59,7 @@ export async function readJob(
   if (context.clock.now() > Date.parse(queueBefore)) {
     return { ...answer, state: 'failed', failure: failureOf(notQueued()) };
   }
-  const message = `A restorer is planning the restore. The job fails unless it is queued by ${queueBefore}.`;
+  const message = `The restorer service is planning the restore. If planning has not finished by ${queueBefore}, the job fails.`;
   return { ...answer, state: 'waiting', waitingFor: { reason: 'plan', message, since: acceptedAt } };
 }
 
@@ -164,7 +164,7 @@ function unknownIdError(id: string): EtcdOpsError {
       zh: `没有 ID 为 ${JSON.stringify(id)} 的请求`,
     },
     remedy: {
-      en: 'Job ids are kept for a week. Older results are in the task history (etcdops.done.>).',
+      en: 'Job ids are kept for a week. You can find older results in the task history, on the NATS subjects etcdops.done.>.',
       zh: 'ID 保留一周；更早的结果见历史记录（etcdops.done.>）。',
     },
   });

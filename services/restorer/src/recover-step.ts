@@ -57,12 +57,13 @@ export function recoverStep(
   // environment variables as the restorer.
   const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
   const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
-  const place = compose === undefined ? "with the restorer's environment variables" : "in the fleet's directory";
+  const place =
+    compose === undefined ? "with the restorer's environment variables" : 'in the directory of the Compose project';
   const advice = [
-    `Next: run the command from the field steps on ${hostname()}, ${place}.`,
+    `Next: run the command in the field "steps" of this reply. Run it on ${hostname()}, ${place}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
     // The revision bump must cover all writes until the recovery, so it cannot be calculated in advance (see `planSafeBump`).
-    'When the command runs, it calculates how far to bump the revision, and prints the result.',
+    'When the command runs, it calculates how far to bump the etcd revision, and prints that number.',
     'To preview the recovery, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
   ];

@@ -31,7 +31,7 @@ export function refusedDeletions(of: string, summary: unknown, at: string): Stan
         MESSAGE_LENGTH_MAX,
       ),
       remedy:
-        'Grant the credentials permission to delete objects (s3:DeleteObject), or wait until the object lock expires. Later garbage collections retry the deletion.',
+        'Give the credentials of the backup store permission to delete objects (s3:DeleteObject). If the backups are under Object Lock, wait until the lock expires. etcd-ops retries the deletion automatically.',
     },
   ];
 }

@@ -28,7 +28,7 @@ export async function findFirstJob(
   const job = (await jobs(context.ops).get(jobKey(request.id!)))?.value;
   if (job?.request?.digest === digestOfRequest(request)) return { ...job, request: job.request };
   throw usage({
-    en: `The id ${request.id} belongs to another request: choose a new id`,
+    en: `The id ${request.id} belongs to another request. Choose a new id for this restore`,
     zh: `ID ${request.id} 属于另一个请求：请换一个新的`,
   });
 }

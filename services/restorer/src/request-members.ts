@@ -44,7 +44,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
   if (dataDir === undefined) {
     throw usage({
-      en: 'There is no data directory to restore into, because this restorer has no restore roots (ETCD_OPS_RESTORE_ROOTS)',
+      en: 'There is no data directory to restore into. The restorer service has no restore roots, which are the directories that it may write to (ETCD_OPS_RESTORE_ROOTS)',
       zh: '没有可用于恢复的数据目录，因为此 restorer 未配置恢复根目录（ETCD_OPS_RESTORE_ROOTS）',
     });
   }
@@ -69,7 +69,7 @@ function membersFromBackups(
 ): Pick<Members, 'initialCluster' | 'clientUrls'> {
   if (recorded.length === 0) {
     throw usage({
-      en: `No members of ${request.cluster} were found in its backups: specify them in initialCluster`,
+      en: `No members of ${request.cluster} were found in its backups. Specify the members in the field initialCluster`,
       zh: `在 ${request.cluster} 的备份中没有找到成员：请在 initialCluster 中给出`,
     });
   }
@@ -114,7 +114,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
   if (name === undefined && allMembers !== true) {
     if (names.length !== 1) {
       throw usage({
-        en: 'The cluster has several members: use name or dataDirs to specify which member to restore, or set allMembers',
+        en: 'The cluster has several members. To restore one member, specify it in the field name or dataDirs. To restore all members, set allMembers',
         zh: '有多个成员时，请在 name 或 dataDirs 中说明目录属于哪个成员，或给出 allMembers',
       });
     }
@@ -138,7 +138,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
 
 function noDirectory(): Error {
   return usage({
-    en: 'Specify the data directory to restore into in dataDir, or set allMembers',
+    en: 'Set the field dataDir to the directory that the restore should write, or set allMembers',
     zh: '请在 dataDir 中指定要恢复到的数据目录，或给出 allMembers',
   });
 }

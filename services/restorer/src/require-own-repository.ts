@@ -27,7 +27,7 @@ export async function requireOwnRepository(
   const { host } = rival.record;
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
     message: {
-      en: `Nothing was pinned, because the repository ${cluster} holds the backups of another daemon, on the host ${host}`,
+      en: `Nothing was pinned (protected from deletion). The backups stored under the name ${cluster} are written by another daemon, on the host ${host}`,
       zh: `未创建固定点，因为仓库 ${cluster} 保存的是主机 ${host} 上另一个守护进程的备份`,
     },
     remedy: (say) => ({

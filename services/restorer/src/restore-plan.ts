@@ -138,7 +138,7 @@ export async function assertTargetsAllowed(task: RestoreTask, roots: readonly st
   const shared = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
   if (shared === undefined) return;
   throw usage({
-    en: `The start files would be inside ${shared}: specify a different directory in startFiles`,
+    en: `The start files, which hold the settings for starting etcd, would be inside the restored directory ${shared}. Specify a different directory in startFiles`,
     zh: `启动文件会位于 ${shared} 之内：请在 startFiles 中指定其他目录`,
   });
 }
@@ -154,7 +154,7 @@ function membersOf({ dataDirs, token, ...task }: RestoreTask): MemberPlan {
     const spec = initialCluster.find(({ name }) => name === place.member);
     if (spec !== undefined) return { ...place, spec };
     throw usage({
-      en: `initialCluster has no member ${place.member}`,
+      en: `The field initialCluster has no member ${place.member}`,
       zh: `initialCluster 中没有成员 ${place.member}`,
     });
   });

@@ -33,7 +33,10 @@ export class RestorePriority {
     const sinceMs = this.#yieldsSinceMs.get(task) ?? nowMs;
     this.#yieldsSinceMs.set(task, sinceMs);
     return nowMs - sinceMs < YIELD_MS_MAX
-      ? { reason: 'restore', message: 'This task waits for a requested restore, which has priority.' }
+      ? {
+          reason: 'restore',
+          message: 'This task is waiting until a restore has finished. Restores that users request have priority.',
+        }
       : undefined;
   }
 }

@@ -63,7 +63,7 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   }
   if (named.length > 0 && allowOlder === true) {
     throw usage({
-      en: 'allowOlder applies only to the newest state: remove either allowOlder or the point in time',
+      en: 'allowOlder applies only to the newest state, so it cannot be combined with a point in time. Remove one of the two from the request',
       zh: 'allowOlder 只适用于最新状态：请去掉 allowOlder，或去掉所指定的时间点',
     });
   }
@@ -76,7 +76,7 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (snapshot === undefined) return { kind: 'latest', ...onTimeline };
   if (timeline !== undefined) {
     throw usage({
-      en: 'A snapshot already belongs to one timeline: remove the timeline from the request',
+      en: 'A snapshot already belongs to one timeline (backup history). Remove the field timeline from the request',
       zh: '快照已属于某条时间线：请去掉 timeline',
     });
   }
@@ -98,14 +98,17 @@ function revisionOf({ revision, timeline }: Moment): Record<'revision' | 'timeli
  */
 export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequest): VerifyTask['scope'] {
   if ([revision, snapshot, all].filter((value) => value !== undefined).length > 1) {
-    throw usage({ en: 'Specify only one of revision, snapshot and all', zh: 'revision、snapshot 和 all 只能指定一个' });
+    throw usage({
+      en: 'Specify only one of the fields "revision", "snapshot" and "all"',
+      zh: 'revision、snapshot 和 all 只能指定一个',
+    });
   }
   const onTimeline = timeline === undefined ? {} : { timeline };
   if (revision !== undefined) return { kind: 'revision', revision, ...onTimeline };
   if (all === true) return { kind: 'all', ...onTimeline };
   if (timeline !== undefined) {
     throw usage({
-      en: 'timeline can be used only together with revision or all',
+      en: 'The field "timeline" can be used only together with the field "revision" or "all"',
       zh: 'timeline 需要与 revision 或 all 一同给出',
     });
   }

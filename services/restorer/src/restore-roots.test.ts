@@ -54,7 +54,7 @@ describe('assertBelowRoots', () => {
     symlinkSync(dir.file('allowed'), dir.file('link'));
     for (const root of [dir.file('allowed'), dir.file('link'), `${dir.file('allowed')}/`]) {
       await expect(assertBelowRoots(root, [dir.file('elsewhere'), dir.file('allowed')])).rejects.toMatchObject({
-        message: `${JSON.stringify(root)} is refused: it is a restore root itself, and a restore needs a subdirectory of a restore root`,
+        message: `${JSON.stringify(root)} is refused: it is a restore root itself (a directory in ETCD_OPS_RESTORE_ROOTS), and a restore can write only to a subdirectory`,
         remedy: `Specify a subdirectory, such as ${join(root, 'm1')}.`,
       });
     }

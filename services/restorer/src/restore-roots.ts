@@ -20,13 +20,13 @@ export interface PlaceBelowRoot {
  */
 export async function assertBelowRoots(target: string, roots: readonly string[]): Promise<PlaceBelowRoot> {
   if (!isAbsolute(target)) throw refused(target, 'it is not an absolute path');
-  if (target.includes('\0')) throw refused(target, 'it is not a path');
+  if (target.includes('\0')) throw refused(target, 'it is not a valid path, because it contains a NUL character');
   if (roots.length === 0) {
     const remedy = {
       en: 'Set ETCD_OPS_RESTORE_ROOTS for the restorer service to the directories that restores may write to, and restart that service.',
       zh: '请在 restorer 的 ETCD_OPS_RESTORE_ROOTS 中指定用于恢复的目录，然后重启它们。',
     };
-    throw refused(target, 'this restorer has no restore roots', remedy);
+    throw refused(target, 'the restorer service has no restore roots (directories that it may write to)', remedy);
   }
   const real = await realPathOf(normalize(target));
   let isRoot = false;
@@ -38,16 +38,21 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
     }
   }
   if (isRoot) {
-    const reason = 'it is a restore root itself, and a restore needs a subdirectory of a restore root';
+    const reason =
+      'it is a restore root itself (a directory in ETCD_OPS_RESTORE_ROOTS), and a restore can write only to a subdirectory';
     throw refused(target, reason, {
       en: `Specify a subdirectory, such as ${join(target, 'm1')}.`,
       zh: `请指定其下的一个目录，如 ${join(target, 'm1')}。`,
     });
   }
-  throw refused(target, `it is outside the restore roots of ${hostname()}`, {
-    en: `Specify a new directory below ${roots.join(' or ')}. A restore request writes the data on the host of the restorer service, and not on the etcd hosts.`,
-    zh: `请指定 ${roots.join(' 或 ')} 之下的新目录。请求在那里生成数据，而不是在 etcd 的主机上。`,
-  });
+  throw refused(
+    target,
+    `it is outside the restore roots of ${hostname()}, which are the directories that restores may write to`,
+    {
+      en: `Specify a new directory below ${roots.join(' or ')}. A restore request writes the data on the host of the restorer service, and not on the etcd hosts.`,
+      zh: `请指定 ${roots.join(' 或 ')} 之下的新目录。请求在那里生成数据，而不是在 etcd 的主机上。`,
+    },
+  );
 }
 
 /**
@@ -75,7 +80,8 @@ async function realPathOf(path: string): Promise<string> {
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     // A dangling symbolic link must not be treated as a missing path, because creating the target would follow the link.
-    if (code !== 'ENOENT' || (await isLink(path))) throw refused(path, 'its real path cannot be determined');
+    if (code !== 'ENOENT' || (await isLink(path)))
+      throw refused(path, 'its real path cannot be determined, for example because of a broken symbolic link');
     const parent = dirname(path);
     if (parent === path) return path;
     return join(await realPathOf(parent), basename(path));

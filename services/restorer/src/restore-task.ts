@@ -108,7 +108,7 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
   const steps = [nextStep(dataDirs, startFiles !== undefined).en];
   if (hasOtherMembers && members.initialCluster.length === 1) {
     steps.push(
-      `The restored data is for a single-member cluster, so copies on several hosts would form separate clusters. To restore all members of ${cluster}, set "allMembers":true.`,
+      `The restored data is for a single-member cluster. If you copy it to several hosts, each host forms a separate cluster. To restore all members of ${cluster}, set "allMembers":true.`,
     );
   } else if (!hasOtherMembers) {
     steps.push('Stop all old members first.');
@@ -116,11 +116,11 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
   if (startFiles !== undefined) {
     const place = startDataDir ?? 'the same path as on this host (set "startDataDir" to change it)';
     steps.push(
-      `The start files expect the data at ${place}. If you start etcd with its existing settings instead, copy only the directory named member to the host.`,
+      `The generated files for starting etcd expect the data at ${place}. If you start etcd with its existing settings instead, copy only the subdirectory "member" of the restored data to the etcd host.`,
     );
   }
   steps.push(
-    'The files must be owned by the user that runs etcd. With User=etcd, run chown -R etcd: on the data directory.',
+    'The files must be owned by the user that runs etcd. If the systemd unit has User=etcd, run chown -R etcd: on the data directory.',
   );
   return steps.join(' ');
 }

@@ -73,7 +73,8 @@ function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehe
   if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });
   if (check === undefined) return undefined;
   throw new EtcdOpsError('BINARY_MISSING', {
-    message: 'A check of test restores is configured, but no etcd binary was found to run it',
+    message:
+      'A custom check is configured for test restores, but no etcd binary was found. The check needs a running etcd with the restored data',
     remedy: {
       en: 'Install etcd, or set ETCD_OPS_PROOF_ETCD to the path of the binary.',
       zh: '请安装 etcd，或用 ETCD_OPS_PROOF_ETCD 指定其路径。',
@@ -136,7 +137,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
           ? undefined
           : await serve(host, {
               name: 'etcdops-reads',
-              description: 'Keys and values of backups, page by page',
+              description: 'Reads keys and values from the backups, one page at a time',
               endpoints: readsApi(reads, context, settings),
             });
       await using _deleted =
@@ -144,7 +145,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
           ? undefined
           : await serve(host, {
               name: 'etcdops-deleted',
-              description: 'Deletions in the managed clusters',
+              description: 'Lists the keys that were deleted in the managed clusters',
               endpoints: [createDeletedApi(reads)],
             });
       await using views = reads === undefined ? undefined : new ClusterViews(viewsOptions(context, settings));
@@ -190,7 +191,7 @@ async function serveLive(
   opened.use(
     await serve(host, {
       name: 'etcdops-live',
-      description: 'Reads and edits of running clusters for the console',
+      description: 'Reads and edits running clusters on behalf of the console',
       endpoints: [createLiveApi(reads, clusters)],
     }),
   );

@@ -9,7 +9,7 @@ const AT_A_TIME =
 /** The restorer's own settings. */
 export const restorerSettings = z.object({
   restoreRoots: listSetting().describe(
-    'The restore roots. A restore that is requested over NATS may write only below these directories. If none is set, such requests are refused.',
+    'The directories below which a restore that is requested over NATS may write (the restore roots). If no directory is set, such requests are refused.',
   ),
   restoreExpiryHours: z.coerce
     .number()
@@ -17,7 +17,7 @@ export const restorerSettings = z.object({
     .max(100_000)
     .default(0)
     .describe(
-      'Restored files are deleted after this many hours, unless an etcd has been started on them. Restores that were made without this setting are not deleted. With 0, nothing is deleted.',
+      'Restored files are deleted after this many hours, unless an etcd has been started on them. Files that were restored while this setting was off are never deleted. If the value is 0, nothing is deleted.',
     ),
   restoreShell: z
     .string()
@@ -50,15 +50,15 @@ export const restorerSettings = z.object({
     .max(200)
     .default('any')
     .describe(
-      'The pool (a named queue of restores) from which this restorer takes requests. With the value `any`, the restorer runs the requests that do not name a pool.',
+      'The pool (a named queue of restores) from which this restorer takes requests. If the value is `any`, this restorer runs the requests that do not name a pool.',
     ),
   verifyConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   mergeConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
-    'Time without a heartbeat after which a task is reassigned to another restorer.',
+    'If a restorer sends no heartbeat for this long, its task is reassigned to another restorer.',
   ),
   readConcurrencyMax: concurrencySetting(64, { min: 0 }).describe(
-    'To answer `get`, `history`, `diff` and `usage` over NATS, the restorer opens the backup of a point in time. This setting limits how many backups are opened at once. With 0, these requests are refused. The default is 8, of which at most 3 may be larger than 16 MiB.',
+    'To answer `get`, `history`, `diff` and `usage` over NATS, the restorer opens the backup of a point in time. This setting limits how many backups are opened at once. If the value is 0, these requests are refused. By default, 8 backups can be opened at once, and at most 3 of them may be larger than 16 MiB.',
   ),
   readCacheBytesMax: integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 4_000_000_000 }).describe(
     "Maximum size of the cache of backups that were opened for reading. The cache is in the temporary directory, and only the restorer's user can read it.",
@@ -93,7 +93,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The temporary directory for test restores and for merging deltas. The default is the spool directory. The temporary files are deleted after each task.',
+      'The temporary directory for test restores and for merging deltas. The default is the spool directory, where snapshots are kept until they are uploaded. The temporary files are deleted after each task.',
     ),
 });
 

@@ -41,11 +41,11 @@ export async function assertServed(bus: Bus, pool: string): Promise<void> {
   if (await pollUntil(isServed, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX })) return;
   throw new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
-      en: `No restorer serves the pool ${JSON.stringify(pool)}: nothing was queued`,
+      en: `No restorer serves the pool ${JSON.stringify(pool)} (a named queue of restores), so the restore was not queued`,
       zh: `没有 restorer 服务于 pool ${JSON.stringify(pool)}：请求未排队`,
     },
     remedy: {
-      en: 'Start a restorer with ETCD_OPS_RESTORE_POOL set to this pool, or specify another pool.',
+      en: 'Start a restorer service with ETCD_OPS_RESTORE_POOL set to the pool name in your request, or name another pool in the request.',
       zh: '请启动一个将 ETCD_OPS_RESTORE_POOL 设为该 pool 的 restorer，或指定其他 pool。',
     },
   });

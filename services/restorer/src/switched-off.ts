@@ -5,7 +5,7 @@ import type { RestorerSettings } from './settings.ts';
 const READS = ['get', 'history', 'diff', 'usage', 'deleted', 'view'];
 const WRITES = ['undelete', 'rollback', 'live'];
 const ALLOW_READS = {
-  en: 'Remove ETCD_OPS_READ_CONCURRENCY_MAX=0 from the settings of a restorer.',
+  en: 'To enable these requests, remove ETCD_OPS_READ_CONCURRENCY_MAX=0 from the environment of at least one restorer service.',
   zh: '请从某个 restorer 的设置中去掉 ETCD_OPS_READ_CONCURRENCY_MAX=0。',
 };
 const ALLOW_WRITES = {

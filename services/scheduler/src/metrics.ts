@@ -22,7 +22,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
     tasks: taskCounter(metrics),
     nextTick: metrics.gauge({
       name: 'next_tick_timestamp_seconds',
-      help: 'Next scheduled time of the task, before jitter; 0 without a schedule.',
+      help: 'Time at which the task is next scheduled, not counting its added delay (jitter). The value is 0 if the task has no schedule.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
     }),
     queued: metrics.gauge({
@@ -32,14 +32,14 @@ export function createSchedulerMetrics(metrics: Metrics) {
     }),
     destinationLag: metrics.gauge({
       name: 'destination_lag_seconds',
-      help: 'How far a copy destination lags behind the newest object in the primary store; 0 when everything is copied.',
+      help: 'How far an off-site copy of the backups lags behind the newest backup in the primary store. The value is 0 when all backups have been copied.',
       labels: { ...labels, destination: 'destination' },
     }),
     ...historyMetrics(metrics),
     ...chainMetrics(metrics),
     problem: metrics.gauge({
       name: 'problem',
-      help: '1 for each problem that `status` shows. If a problem concerns a whole daemon or fleet, its series names no cluster.',
+      help: '1 for each problem that `status` shows. If a problem concerns etcd-ops itself and not one cluster, its series has no cluster name.',
       labels: { ...labels, id: PROBLEM_IDS, severity: ['critical', 'warning'] },
       zeros: 'expected',
     }),
@@ -60,7 +60,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
 function taskCounter(metrics: Metrics) {
   const counter = metrics.counter({
     name: 'scheduler_tasks_total',
-    help: 'Dispatched tasks by outcome. busy: the previous task is still queued or running. duplicate: another scheduler queued the task first.',
+    help: 'Number of attempts to queue a task, by outcome. The outcome busy means that the previous task is still queued or running. The outcome duplicate means that another scheduler had already queued the task.',
     labels: { cluster: 'cluster', kind: DISPATCHED_KINDS, outcome: ['accepted', 'busy', 'duplicate', 'failed'] },
     zeros: 'expected',
   });
@@ -83,7 +83,7 @@ function historyMetrics(metrics: Metrics) {
     }),
     failure: metrics.gauge({
       name: 'last_failure_timestamp_seconds',
-      help: 'Time of the last task that failed all its attempts.',
+      help: 'Time at which a task most recently failed for good, after all retries.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
     }),
     seconds: metrics.gauge({
@@ -118,12 +118,12 @@ function historyMetrics(metrics: Metrics) {
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
-      help: 'Time of the most recent full snapshot that showed a data loss: most keys were missing, or etcd was a different cluster. The value returns to 0 when a later full snapshot shows that the data is back.',
+      help: 'Time of the most recent full snapshot that revealed a data loss. A data loss means that most keys were missing, or that the cluster ID had changed. The value returns to 0 when a later full snapshot shows that the data is back.',
       labels: { ...labels, what: LOSSES },
     }),
     deletion: metrics.gauge({
       name: 'last_deletion_alarm_timestamp_seconds',
-      help: 'Time of the most recent deletion alarm, by what was deleted: a namespace, a CRD (definition), or a large share of the keys under one prefix or of one Kubernetes kind (keys).',
+      help: 'Time of the most recent alarm about a deletion that may be an accident. A label says what was deleted: namespace for a Kubernetes namespace, definition for a CRD, or keys for a large share of the keys with one prefix or Kubernetes kind.',
       labels: { ...labels, what: ALARM_SUBJECTS },
     }),
     keys: metrics.gauge({
@@ -145,7 +145,7 @@ function historyMetrics(metrics: Metrics) {
     }),
     edge: metrics.gauge({
       name: 'last_edge_timestamp_seconds',
-      help: 'Time of the last consistency check of a full snapshot against the preceding deltas, by verdict.',
+      help: 'Time of the most recent consistency check, by verdict. The check compares a new full snapshot with the incremental backups (deltas) that precede it.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
     }),
   };
@@ -180,17 +180,17 @@ function chainMetrics(metrics: Metrics) {
     }),
     streamMessages: metrics.gauge({
       name: 'events_stream_messages',
-      help: 'Messages in the event stream.',
+      help: 'Number of messages in the event stream, the NATS stream that buffers changes from etcd until they are uploaded.',
       labels,
     }),
     streamBytes: metrics.gauge({
       name: 'events_stream_bytes',
-      help: 'Bytes in the event stream.',
+      help: 'Bytes in the event stream, the NATS stream that buffers changes from etcd until they are uploaded.',
       labels,
     }),
     streamLimit: metrics.gauge({
       name: 'events_stream_limit_bytes',
-      help: 'Maximum size of the event stream. Capture pauses when the stream is full.',
+      help: 'Maximum size of the NATS stream that buffers changes from etcd until they are uploaded. While the stream is full, no new changes are read from etcd.',
       labels,
     }),
   };

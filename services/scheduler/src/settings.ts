@@ -38,10 +38,10 @@ export const schedulerSettings = z.object({
   schedulerChainBytesMin: integerSetting({ min: 1, max: Number.MAX_SAFE_INTEGER, default: 256 * MIB }).describe(CHAIN),
   schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 100 }).describe(CHAIN),
   schedulerGcRestsEveryMs: integerSetting({ min: 60_000, max: 31 * 86_400_000, default: 6 * 3_600_000 }).describe(
-    'How often garbage collection runs when there is no new full snapshot, and how often deltas are merged when there is no new delta.',
+    'The interval for two kinds of cleanup while no new backups are uploaded. Garbage collection runs at this interval if there is no new full snapshot. Deltas are merged at this interval if there is no new delta.',
   ),
   schedulerBytesCheckMs: integerSetting({ min: 100, max: 60_000, default: 1_000 }).describe(
-    'How often the scheduler checks the size of the changes that a cluster has waiting for upload. If they are large enough, a delta is uploaded early, before the delta period ends.',
+    'How often the scheduler checks the size of the changes that are not yet uploaded. If a cluster has enough such changes, they are uploaded immediately, without waiting for the next scheduled delta.',
   ),
   schedulerNotifications: jsonSetting(notificationsSchema).describe(
     'Where notifications go, as JSON: `{"webhook":{"urlFile":"/run/secrets/hook"}}`.',

@@ -55,7 +55,7 @@ export async function checkFull({
     throw forked(
       cluster,
       anchor,
-      `its cluster id has changed from ${anchor.clusterId.toString(16)} to ${clusterId.toString(16)}`,
+      `The cluster id has changed from ${anchor.clusterId.toString(16)} to ${clusterId.toString(16)}`,
     );
   }
   await readBack({ path, runs, signal }, (file) => checkBoltFile(file, { signal }));
@@ -69,7 +69,7 @@ export async function checkFull({
   if (anchor === undefined) return { info, compared: false };
   if (info.revision < anchor.revision) {
     if (stale) return { info, compared: false };
-    throw forked(cluster, anchor, `it ends at revision ${info.revision}`);
+    throw forked(cluster, anchor, `The new full snapshot ends at revision ${info.revision}`);
   }
   return { info, compared: assertContainsAnchor(file, info, cluster, anchor) };
 }
@@ -95,19 +95,24 @@ function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, 
   // Rows at or below the compaction revision may be missing.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
-  if (found === null) throw forked(cluster, anchor, 'it does not contain that revision');
+  if (found === null)
+    throw forked(cluster, anchor, `The new full snapshot does not contain revision ${anchor.revision}`);
   if (!digestFits(anchor.digest, found.digest)) {
-    throw forked(cluster, anchor, 'it has different changes at that revision');
+    throw forked(
+      cluster,
+      anchor,
+      `At revision ${anchor.revision}, the new full snapshot has different changes than the backups`,
+    );
   }
   return true;
 }
 
 export function forked(cluster: string, anchor: HistoryAnchor, evidence: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_FORKED', {
-    message: `The history of ${cluster} has diverged from its backups, and does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}: ${evidence}. The full snapshot was not uploaded`,
+    message: `The history of ${cluster} has diverged from its backups, which end at revision ${anchor.revision} of timeline ${anchor.timeline}. ${evidence}. The full snapshot was not uploaded`,
     remedy: {
-      en: 'No action is needed. The watcher starts a new backup history (timeline) and requests a new full snapshot.',
-      zh: '无需任何操作。watcher 会开始新的时间线，并请求新的全量备份。',
+      en: 'No action is needed. etcd-ops automatically starts a new backup history (timeline) and requests a new full snapshot.',
+      zh: '无需任何操作。etcd-ops 会自动开始新的时间线，并请求新的全量备份。',
     },
   });
 }

@@ -75,7 +75,7 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
     before = recorded;
   }
   throw new EtcdOpsError('BUS_FAILED', {
-    message: `Could not upload the changes of ${task.cluster}, because other uploaders updated its upload position ${RACES_MAX} times in the meantime`,
+    message: `Could not upload the changes of ${task.cluster}, because other uploader processes were uploading changes of the same cluster. All ${RACES_MAX} attempts conflicted with them`,
   });
 }
 

@@ -134,7 +134,7 @@ async function storeFull(
   // If etcd's history diverged during the download (a new timeline began), the snapshot could hold either the old or the new history.
   const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
-    throw forked(cluster, anchor, 'a new timeline began during the snapshot');
+    throw forked(cluster, anchor, 'A new backup history (timeline) began while the snapshot was being taken');
   }
   if (anchor !== undefined && now !== undefined) {
     checkFullAgain(spooled.path, checked, { cluster, before: anchor, now });

@@ -20,7 +20,7 @@ export function createUploaderMetrics(metrics: Metrics) {
     }),
     leaseRecords: metrics.counter({
       name: 'uploader_lease_records_total',
-      help: 'Number of records of lease TTLs that were uploaded separately, and not as part of a delta.',
+      help: 'Number of lease TTL records that were uploaded in separate files instead of in a delta.',
       labels,
     }),
     fulls: metrics.counter({ name: 'uploader_fulls_total', help: 'Full snapshots uploaded.', labels }),
@@ -36,7 +36,7 @@ export function createUploaderMetrics(metrics: Metrics) {
     }),
     edges: metrics.counter({
       name: 'uploader_edge_proofs_total',
-      help: 'Consistency checks of a new full snapshot against the deltas before it. The verdict open means that data for the comparison was missing.',
+      help: 'Number of consistency checks, which compare a new full snapshot with the deltas before it. The verdict open means that the check could not be completed, because data was missing.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
     }),
     fullRevision: metrics.gauge({
@@ -46,12 +46,12 @@ export function createUploaderMetrics(metrics: Metrics) {
     }),
     spoolBytes: metrics.gauge({
       name: 'spool_bytes',
-      help: 'Bytes of snapshots in the spool directory.',
+      help: 'Bytes of snapshots in the spool directory, where snapshots are kept until they are uploaded.',
       labels: {},
     }),
     spoolFreeBytes: metrics.gauge({
       name: 'spool_free_bytes',
-      help: 'Free bytes on the file system of the spool directory.',
+      help: 'Free bytes on the file system of the spool directory, where snapshots are kept until they are uploaded.',
       labels: {},
     }),
   };

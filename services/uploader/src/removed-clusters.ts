@@ -52,6 +52,6 @@ async function drainOnce(spec: ClusterSpec, { bus, clock }: ServiceContext, stor
   await storeDelta(flushTask(cluster, unstored.lastSequence, clock), spec);
   if ((await releaseStream(bus, cluster)) === undefined) return;
   throw new EtcdOpsError('BUS_FAILED', {
-    message: `The event stream of ${cluster} still contains changes that have not been uploaded`,
+    message: `NATS still holds changes of ${cluster} that have not been uploaded to the backup store`,
   });
 }

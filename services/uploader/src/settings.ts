@@ -15,7 +15,7 @@ export const uploaderSettings = z.object({
   deltaConcurrencyMax: concurrencySetting(256).describe(AT_A_TIME),
   fullConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   spoolBytesMax: integerSetting({ min: MIB, max: Number.MAX_SAFE_INTEGER, default: 64 * 1024 * MIB }).describe(
-    'Maximum size of one full snapshot in the spool directory.',
+    'Maximum size of one full snapshot in the spool directory, where snapshots are kept until they are uploaded.',
   ),
   taskAttemptsMax: integerSetting({ min: 1, max: 100, default: 5 }).describe(
     'Maximum number of attempts for an upload task.',
@@ -24,10 +24,10 @@ export const uploaderSettings = z.object({
     'Delay before the first retry of an upload task. The delay grows with each retry.',
   ),
   spoolFullBackoffMs: integerSetting({ min: 0, max: 600_000, default: 0 }).describe(
-    'Delay before a full snapshot is retried after the spool directory ran out of space. The delay doubles each time. No other full snapshot of the cluster can run during the delay. With 0, the task fails, and the scheduler requests the snapshot again later.',
+    'Delay before a full snapshot is retried if the spool directory (temporary storage for snapshots) has run out of space. The delay doubles with each retry. No other full snapshot of the cluster can run during the delay. If the value is 0, the task fails immediately, and the scheduler requests the snapshot again later.',
   ),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
-    'Time without a heartbeat after which a task is reassigned to another uploader.',
+    'If an uploader sends no heartbeat for this long, its task is reassigned to another uploader.',
   ),
 });
 

@@ -79,9 +79,10 @@ async function copyAndHash(
     await syncing.reached(bytes);
     onProgress(bytes);
   }
-  if (held.length < TRAILER_BYTES) throw damaged(`it ended after ${bytes} bytes`);
+  if (held.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
   const whole = content.copy().update(held);
-  if (!content.digest().equals(held)) throw damaged('its trailing SHA-256 checksum does not match its contents');
+  if (!content.digest().equals(held))
+    throw damaged('the SHA-256 checksum at the end of the snapshot does not match its contents');
   await syncing.finish();
   await file.sync();
   return { path, bytes, sha256: whole.digest('hex'), runs: runs.finish(), beganMs };

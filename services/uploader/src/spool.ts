@@ -48,7 +48,10 @@ export class Spool implements AsyncDisposable {
       await sweep(root, owner);
       await mkdir(directory, { mode: 0o700 });
     } catch (cause) {
-      throw new EtcdOpsError('DISK_FAILED', { message: `The spool directory ${directory} cannot be created`, cause });
+      throw new EtcdOpsError('DISK_FAILED', {
+        message: `The spool directory ${directory} cannot be created. It is needed to hold snapshots until they are uploaded`,
+        cause,
+      });
     }
     return new Spool(root, directory, owner);
   }

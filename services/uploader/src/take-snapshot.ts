@@ -56,7 +56,7 @@ export async function takeSnapshot(
       'STALE: this full snapshot comes from a member without quorum; writes acknowledged later may be missing',
     );
   } else if (anchor !== undefined && headRevision < anchor.revision) {
-    throw forked(spec.name, anchor, `it is only at revision ${headRevision}`);
+    throw forked(spec.name, anchor, `The cluster is only at revision ${headRevision}`);
   }
   using limits = new SnapshotLimits(spec.name, { timeoutMs: spec.timeouts.snapshotMs, dbBytes });
   const limited = AbortSignal.any([signal, limits.signal]);
@@ -103,9 +103,9 @@ async function findMajorityEndpoints(
   const endpoints = majority.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));
   if (endpoints.length === 0) {
     throw new EtcdOpsError('PROOF_FAILED', {
-      message: `No backup was taken, because the members have different data (${reason}), and the majority can be reached only at ${majority.endpoints.join(', ')}`,
+      message: `No backup was taken, because the members have different data (${reason}). The majority of members agree with each other, but their endpoints are not configured: ${majority.endpoints.join(', ')}`,
       remedy: (say) => ({
-        en: `Add these endpoints to ${say.option('endpoints')}. Then run ${say.command('members')}, which prints the command that repairs the cluster.`,
+        en: `Add the endpoints of the majority to ${say.option('endpoints')}. Then run ${say.command('members')}, which prints the command that repairs the cluster.`,
         zh: `请把这些端点加入 --endpoints，然后运行 ${say.command('members')}，它会给出修复集群的命令。`,
       }),
     });

@@ -81,7 +81,7 @@ function declare(metrics: Metrics) {
   return {
     assessed: metrics.gauge({
       name: 'cluster_assessed',
-      help: '1 if the most recent check of the etcd members could determine whether the cluster has a leader. A health metric whose value is unknown is not exported.',
+      help: '1 if the most recent check of the etcd members could determine whether the cluster has a leader. Other health metrics are left out while their value is unknown.',
       labels,
       zeros,
     }),
@@ -93,7 +93,7 @@ function declare(metrics: Metrics) {
     }),
     membersDiffer: metrics.gauge({
       name: 'cluster_members_differ',
-      help: '1 if members report different revisions at the same raft index. Hashes are compared only during verification.',
+      help: '1 if members report different revisions at the same raft index. This check does not compare the hashes of their data, which are compared only when backups are verified.',
       labels,
       zeros,
     }),

@@ -17,7 +17,7 @@ export function createCaptureMetrics(metrics: Metrics) {
     health: new HealthMetrics(metrics),
     capturedRevision: metrics.gauge({
       name: 'watcher_captured_revision',
-      help: 'Last captured revision, which NATS has acknowledged.',
+      help: 'Newest revision that has been read from etcd and stored in NATS.',
       labels,
       zeros,
     }),
@@ -35,13 +35,13 @@ export function createCaptureMetrics(metrics: Metrics) {
     }),
     lagSeconds: metrics.gauge({
       name: 'watcher_lag_seconds',
-      help: 'Age of the oldest change that NATS has not yet acknowledged.',
+      help: 'Age of the oldest change that has been read from etcd, but is not yet stored in NATS.',
       labels,
       zeros,
     }),
     owned: metrics.gauge({
       name: 'watcher_owned',
-      help: '1 if this process is responsible for capturing the cluster. The sum over all watchers must be 1.',
+      help: '1 if this process is responsible for capturing the changes of the cluster. For each cluster, the sum over all watcher processes must be 1.',
       labels,
     }),
     watching: metrics.gauge({ name: 'watcher_watching', help: '1 while changes are being captured.', labels }),
@@ -70,7 +70,7 @@ function captureCounters(metrics: Metrics) {
     }),
     sessions: metrics.counter({
       name: 'watcher_sessions_total',
-      help: 'Number of times that capture was started or restarted.',
+      help: 'Number of times that the capture of changes from etcd was started or restarted.',
       labels,
       zeros,
     }),
@@ -100,7 +100,7 @@ function captureCounters(metrics: Metrics) {
     }),
     catchUps: metrics.counter({
       name: 'watcher_catch_ups_total',
-      help: 'Number of times that capture was started, by the method used to catch up with etcd.',
+      help: 'Number of times that the capture of changes was started. A label says how the watcher read the changes that it had missed.',
       labels: { cluster: 'cluster', way: ['plain', 'segments', 'snapshot'] },
       zeros,
     }),

@@ -7,9 +7,9 @@ export const LINGER_MS_DEFAULT = 5;
 
 /** The shared descriptions of related settings. Settings with the same description share a line in docs/SETTINGS.md. */
 const PLAIN =
-  'How far the watcher may be behind etcd, in revisions and in bytes, and still use a single watch to catch up.';
+  'Two limits for how far the watcher is behind etcd: a number of revisions, and a number of bytes. Within these limits, the watcher reads the missed changes with a single watch.';
 const SEGMENTS =
-  'How far the watcher may be behind etcd, in revisions and in bytes, and still use several short watches (segments) to catch up. If it is further behind, it reads the missed changes from a full snapshot.';
+  'Two limits for how far the watcher is behind etcd: a number of revisions, and a number of bytes. Within these limits, the watcher can read the missed changes with several short watches (segments). Beyond them, it reads the missed changes from a full snapshot.';
 const LEASE_ASKS =
   'Two limits for requests to etcd for lease TTLs: the number of concurrent requests, and the number of requests per second.';
 const ANCHOR =
@@ -45,10 +45,10 @@ export const watcherSettings = z.object({
     'Maximum number of bytes that are buffered for the short watches (segments) while the watcher catches up with etcd.',
   ),
   revisionBytesGuess: integerSetting({ min: 1, max: 64 * MIB, default: 4 * KIB }).describe(
-    'The average size of a revision that the watcher assumes until it has measured real revisions.',
+    'The initial estimate for the average size of a revision. The watcher uses this estimate until it has measured the sizes of real revisions.',
   ),
   stalledMsMax: integerSetting({ min: 100, max: 600_000, default: 10_000 }).describe(
-    'A watch that has been paused for this long is cancelled.',
+    'The watcher pauses its watch on etcd when NATS cannot keep up. If the pause lasts this long, the watch is cancelled.',
   ),
   catchUpPollMs: integerSetting({ min: 10, max: 60_000, default: 500 }).describe(
     'A watcher that is far behind etcd requests a full snapshot to catch up. This setting is how often it checks whether that snapshot has been uploaded.',
@@ -59,7 +59,7 @@ export const watcherSettings = z.object({
   leaseAsksMax: integerSetting({ min: 1, max: 1_000, default: 32 }).describe(LEASE_ASKS),
   leaseAsksPerSecondMax: integerSetting({ min: 1, max: 100_000, default: 500 }).describe(LEASE_ASKS),
   leasesKnownMax: integerSetting({ min: 1, max: 10_000_000, default: 200_000 }).describe(
-    'Maximum number of leases whose TTL is cached. The same limit applies to the leases whose TTL has yet to be requested from etcd.',
+    'Maximum number of leases whose TTL is cached. This is also the maximum number of leases that are queued for a TTL request to etcd.',
   ),
   leaseRecordsPerFrameMax: integerSetting({ min: 1, max: 16_384, default: 4_096 }).describe(
     'Maximum number of lease records in one NATS message.',
@@ -78,13 +78,13 @@ export const watcherSettings = z.object({
     'Interval between checks that captured changes are being uploaded.',
   ),
   flushTimeoutMs: integerSetting({ min: 0, max: 600_000, default: 5_000 }).describe(
-    'How long buffered changes may take to be published to NATS when capture stops.',
+    'When the watcher stops capturing a cluster, it waits at most this long for the changes in its memory to be published to NATS.',
   ),
   writerRenewMs: integerSetting({ min: 500, max: 3_600_000, default: 60_000 }).describe(
-    'Interval at which the active daemon renews its record in the repository. The interval is extended if one watcher captures more than 60 clusters. After a crash, a standby takes over within three intervals.',
+    'Interval at which the active daemon writes a heartbeat record to the backup store, to show standbys that it is still running. The interval is extended if one watcher captures more than 60 clusters. After a crash, a standby takes over within three intervals.',
   ),
   ownerRenewMs: integerSetting({ min: 100, max: 60_000, default: 1_500 }).describe(
-    'Interval at which a watcher sends its heartbeat and renews the ownership of its clusters.',
+    'Interval at which a watcher sends its heartbeat and renews its claim on the clusters whose changes it captures.',
   ),
   ownerContendMs: integerSetting({ min: 50, max: 60_000, default: 500 }).describe(
     'How often a watcher tries to take over a cluster that no other watcher is capturing.',

@@ -72,7 +72,7 @@ export const accessConfigSchema = z
   .refine(({ oidc, url }) => oidc === undefined || url !== undefined, {
     path: ['url'],
     ...rule({
-      en: 'is required for oidc, because the provider redirects browsers back to this URL',
+      en: 'is required for oidc, because the sign-in provider redirects browsers back to this URL',
       zh: '是 oidc 必需的：身份提供方会把浏览器重定向回该地址',
     }),
   });
@@ -158,7 +158,7 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
       remedy: {
-        en: 'Create the file, and make it readable for the user that runs this process.',
+        en: 'Create the missing file, and make it readable by the user that runs the console.',
         zh: '请创建该文件，并使此进程的用户可读。',
       },
       cause,

@@ -46,9 +46,9 @@ export class FileUsers implements Users {
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return new Map();
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The users in ${this.#path} cannot be read`, zh: `无法读取 ${this.#path} 中的用户` },
+        message: { en: `The console users in ${this.#path} cannot be read`, zh: `无法读取 ${this.#path} 中的用户` },
         remedy: {
-          en: 'Restore the file from a backup, or remove it and add the users again with `etcd-ops ui-user add`.',
+          en: 'Restore the users file from a backup. Alternatively, delete the file, and add the users again with `etcd-ops ui-user add`.',
           zh: '请从备份恢复该文件，或删除它并用 `etcd-ops ui-user add` 重新添加用户。',
         },
         // A JSON error is not passed on as the cause, because it would quote the file.

@@ -34,7 +34,7 @@ export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'change
   throw new EtcdOpsError('USAGE', {
     message: joinTexts(problems),
     remedy: {
-      en: `The allowed fields of "changes" are: ${fields}.`,
+      en: `In a restore request, the allowed fields of "changes" are: ${fields}.`,
       zh: `changes 的字段有：${fields}。`,
     },
   });

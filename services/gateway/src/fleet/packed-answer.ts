@@ -22,7 +22,7 @@ export async function requestPacked(
     }
   };
   for await (const { json } of joinEntries(parts(), 'json')) return Buffer.from(json, 'base64');
-  throw new Error('A restorer sent an empty response');
+  throw new Error('The restorer service sent an empty response');
 }
 
 export async function unpack(packed: Buffer): Promise<unknown> {

@@ -96,7 +96,7 @@ export class RemoteLive implements Live {
   readonly running: RunningKeys = {
     revision: async () => await this.#revision(),
     // A fleet does not need this method, because the watcher service has already compared the cluster's keys with the backups.
-    readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
+    readAt: () => Promise.reject(new Error('The restorer service cannot read a single key at an old revision')),
   };
 
   async undoAccess(_opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess> {

@@ -35,7 +35,7 @@ export const ACCESS_REFUSALS = {
       zh: '连接未加密，他人可能读取密码。',
     },
     remedy: {
-      en: 'Open the https:// address. Admins: set `tls`, or add the proxy that terminates TLS to `proxies`.',
+      en: 'Open the https:// address. If you are an admin, set `tls` in the access file. If a proxy terminates TLS, list that proxy under `proxies` instead.',
       zh: '请打开 https 地址。管理员：请设置 `tls`，或在 `proxies` 中填写终止 TLS 的代理。',
     },
   },
@@ -47,7 +47,7 @@ export const ACCESS_REFUSALS = {
       zh: '您所属的组超过了令牌可容纳的数量，因此无法确定您的角色。',
     },
     remedy: {
-      en: 'Admins: configure the provider to send only the groups that are assigned to this application, or use app roles with `groupsClaim: roles`.',
+      en: 'An admin must configure the sign-in provider to send only the groups that are assigned to this application. Alternatively, the admin can use app roles with `groupsClaim: roles`.',
       zh: '管理员：请让登录服务仅发送分配给此应用的组，或通过 `groupsClaim: roles` 按应用角色授权。',
     },
   },
@@ -59,16 +59,19 @@ export const ACCESS_REFUSALS = {
       zh: '该服务未响应、已拒绝，或其响应属于另一次或已过期的登录。',
     },
     remedy: {
-      en: 'Try again. Admins: see the log of this server for the cause.',
+      en: 'Try to sign in again. An admin can find the cause in the log of the console server.',
       zh: '请重试。管理员：原因见本服务的日志。',
     },
   },
   CROSS_SITE: {
     status: 403,
     message: { en: 'This request does not come from the console', zh: '该请求并非来自控制台' },
-    why: { en: 'A page from another origin sent the request.', zh: '请求由其他来源（origin）的页面发出。' },
+    why: {
+      en: 'The request was refused, because it was sent by a web page on another site (origin).',
+      zh: '请求由其他来源（origin）的页面发出。',
+    },
     remedy: {
-      en: 'Open the console directly. Admins: if a proxy changes the Host header, add that proxy to `proxies`.',
+      en: 'Open the address of the console directly. If a proxy changes the Host header, an admin must list that proxy under `proxies` in the access file.',
       zh: '请直接打开控制台。管理员：若代理修改了 Host 请求头，请在 `proxies` 中填写该代理。',
     },
   },
@@ -80,7 +83,7 @@ export const ACCESS_REFUSALS = {
       zh: '该请求所需的权限未授予您（针对此集群）。',
     },
     remedy: {
-      en: 'Ask an admin of this console for a role with this permission.',
+      en: 'Ask an admin of this console for a role that has the missing permission.',
       zh: '请联系本控制台的管理员授予相应角色。',
     },
   },
@@ -98,7 +101,7 @@ export const ACCESS_REFUSALS = {
     message: { en: 'Your role cannot read the values of Secrets', zh: '您的角色无权查看 Secret 的值' },
     why: { en: 'Reading Secrets requires a separate permission.', zh: '查看 Secret 的值需要单独的权限。' },
     remedy: {
-      en: 'Ask an admin of this console for a role with `secrets`.',
+      en: 'Ask an admin of this console for a role that has the `secrets` permission.',
       zh: '请联系本控制台的管理员授予带有 `secrets` 的角色。',
     },
   },

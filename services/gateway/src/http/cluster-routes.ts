@@ -62,7 +62,10 @@ export function clusterRoutes(
       '/settings',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Returns the settings of a cluster, and marks the defaults', clusterSettingsSchema),
+        schema: clusterAnswer(
+          'Returns the settings of a cluster, and marks those that have their default value',
+          clusterSettingsSchema,
+        ),
       },
       async ({ params }) => await callApi(bus, 'settings', params, { answer: settingsAnswerSchema }),
     );
@@ -128,7 +131,10 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Takes a full snapshot, waits for it, and pins it under a name', pinAnsweredSchema),
+          ...clusterAnswer(
+            'Takes a full snapshot, waits for the upload, and pins the snapshot (protects it from automatic deletion) under a name',
+            pinAnsweredSchema,
+          ),
           body: namedBackupSchema,
         },
       },
@@ -145,7 +151,10 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Pins a point in time, so that retention keeps it', pinAnsweredSchema),
+          ...clusterAnswer(
+            'Pins a point in time, which protects its backups from automatic deletion',
+            pinAnsweredSchema,
+          ),
           body: newPinSchema,
         },
       },
@@ -195,7 +204,10 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
       '/restores',
       {
         config: { needs: 'operate' },
-        schema: { ...clusterAnswer('Restores into new data directories', taskStartSchema), body: restoreOrderSchema },
+        schema: {
+          ...clusterAnswer('Restores a backup into new etcd data directories', taskStartSchema),
+          body: restoreOrderSchema,
+        },
       },
       async (request) => {
         const { params, body } = request;

@@ -26,7 +26,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
             in: 'cookie',
             name: '__Host-etcd-ops',
             description:
-              'The cookie that POST /api/v1/session returns. If TLS is not used, or if the session began with the link that `etcd-ops ui` prints, the cookie is named etcd-ops-<port>.',
+              'The cookie that POST /api/v1/session returns. The cookie is named etcd-ops-<port> in two cases: if TLS is not used, or if the user signed in with the link that `etcd-ops ui` prints.',
           },
         },
       },

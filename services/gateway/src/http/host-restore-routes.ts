@@ -56,7 +56,10 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
       {
         config: { needs: 'operate' },
         schema: {
-          ...clusterAnswer('Restores one member on its host, to the same data as the other members', taskStartSchema),
+          ...clusterAnswer(
+            'Restores the data directory of one member on its host, from the same backup as the other members',
+            taskStartSchema,
+          ),
           body: hostRestoreStartSchema,
         },
       },

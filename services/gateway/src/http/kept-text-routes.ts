@@ -20,7 +20,10 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       {
         config,
         schema: {
-          ...answer('Saves a search text in the memory of the server for an hour', keptTextSchema),
+          ...answer(
+            'Saves the text that a user searched for. The server keeps the text in memory for an hour',
+            keptTextSchema,
+          ),
           params: keptTextPathSchema,
           body: keptTextSchema,
         },
@@ -38,7 +41,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       {
         config,
         schema: {
-          ...answer('Returns the saved text of a search, or an empty text', keptTextSchema),
+          ...answer('Returns the saved text of a search, or an empty string if no text is saved', keptTextSchema),
           params: keptTextPathSchema,
         },
       },

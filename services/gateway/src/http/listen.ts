@@ -46,7 +46,7 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
           zh: `文件 ${path} 中没有可用的${use === 'key' ? '私钥' : '证书'}`,
         },
         remedy: {
-          en: 'Set `tls` to the PEM files of a certificate and its private key.',
+          en: 'In the access file, set `tls` to the PEM files of a certificate and its private key.',
           zh: '请在 `tls` 中指定证书及其私钥的 PEM 文件。',
         },
         cause,
@@ -110,7 +110,7 @@ function apply(server: Server, pair: TlsPair, { certFile, keyFile }: TlsFiles): 
         zh: `${certFile} 中的证书与 ${keyFile} 中的私钥不能一起使用`,
       },
       remedy: {
-        en: 'Write the renewed certificate and its private key into these two files. The console reads them again every 30 s.',
+        en: 'Write the renewed certificate and its private key into the two files that `tls` names in the access file. The console reloads both files every 30 s.',
         zh: '请把更新后的证书及其私钥写入这两个文件；它们每 30 秒重新读取一次。',
       },
       cause,

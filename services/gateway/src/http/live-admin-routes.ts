@@ -15,7 +15,8 @@ import { sendEvents } from './event-stream.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 
 const EVENTS = {
-  description: 'Server-sent events. Each has a position from which a client can resume.',
+  description:
+    'A stream of server-sent events. Each event has a position, from which a client can resume after a disconnect.',
   content: { 'text/event-stream': { schema: z.string() } },
 };
 
@@ -49,7 +50,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/leases',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Lists the leases that expire first, with their keys', liveLeasesSchema),
+        schema: clusterAnswer('Lists the leases that will expire soonest, with their keys', liveLeasesSchema),
       },
       async ({ params }) => await liveIn(clusters, params).leases.list(),
     );

@@ -84,7 +84,10 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       {
         config: { needs: 'read' },
         schema: {
-          ...clusterAnswer('Returns the value of a key, or only its size for a Secret', liveValueSchema),
+          ...clusterAnswer(
+            'Returns the value of a key. For a Kubernetes Secret, returns only the size of the value',
+            liveValueSchema,
+          ),
           querystring: liveValueQuerySchema,
         },
       },
@@ -95,7 +98,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       {
         config: { needs: 'read-secrets' },
         schema: {
-          ...clusterAnswer('Returns the value of a key, even for a Secret', liveValueSchema),
+          ...clusterAnswer('Returns the value of a key, even if the key holds a Kubernetes Secret', liveValueSchema),
           querystring: liveValueQuerySchema,
         },
       },
@@ -173,7 +176,7 @@ function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
         config: { needs: 'read' },
         schema: {
           ...clusterAnswer(
-            'Finds the keys whose value contains a text. Secrets are searched only with the permission to read them.',
+            'Finds the keys whose value contains a text. Kubernetes Secrets are searched only if the user has permission to read them.',
             searchPageSchema,
           ),
           body: liveSearchQuerySchema,
@@ -235,7 +238,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
         config: { needs: 'write' },
         schema: {
           ...clusterAnswer(
-            'Deletes all keys with a prefix, unless one was written in the meantime',
+            'Deletes all keys with a prefix. Deletes nothing if any of these keys was written after the preview',
             livePrefixDeletedSchema,
           ),
           body: livePrefixDeletionSchema,

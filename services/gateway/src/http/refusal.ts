@@ -14,7 +14,7 @@ const REFUSALS = {
     status: 401,
     message: { en: 'This browser has no access yet', zh: '此浏览器尚无访问权限' },
     why: {
-      en: 'Each link works only once, and access ends when the console restarts.',
+      en: 'Each link to the console can be used only once. A browser also loses its access when the console restarts.',
       zh: '每个链接只能使用一次；控制台重启后，此前获得的访问权限即失效。',
     },
     remedy: {
@@ -37,7 +37,10 @@ const REFUSALS = {
   TOO_MANY_STREAMS: {
     status: 429,
     message: { en: 'Too many live views are open', zh: '打开的实时视图过多' },
-    why: { en: 'The number of live views per session is limited.', zh: '每个会话的实时视图数量有限。' },
+    why: {
+      en: 'Each signed-in browser can watch etcd for changes in only a limited number of tabs.',
+      zh: '每个已登录的浏览器只能在有限数量的标签页中监听 etcd 的变更。',
+    },
     remedy: {
       en: 'Close other tabs of the console, then reload this page.',
       zh: '请关闭控制台的其他标签页，然后刷新本页。',
@@ -57,7 +60,7 @@ const REFUSALS = {
       zh: '它只能读取该集群的备份。',
     },
     remedy: {
-      en: 'To undelete keys, run `etcd-ops undelete`. To see the running cluster here, start `etcd-ops ui` with --endpoints, and add --cluster-name if there are several clusters. To change keys, also add --allow-writes.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To see the running cluster here, start `etcd-ops ui` with --endpoints, and add --cluster-name if the store holds the backups of several clusters. To change keys, also add --allow-writes.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
     },
   },
@@ -68,22 +71,22 @@ const REFUSALS = {
       zh: '此控制台只能访问该集群的备份',
     },
     why: {
-      en: 'The console of a fleet can read and change running clusters only if an admin has enabled that.',
+      en: 'In a fleet (a multi-cluster installation), an admin must enable access to the running clusters before the console can read or change them.',
       zh: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
     },
     remedy: {
-      en: 'To undelete keys, run `etcd-ops undelete`. To undelete in the console, give the `gateway` service the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and give the restorers etcd credentials (ETCD_OPS_UNDELETE_AUTH_DIR). If that NATS user is already configured, see the log of the `gateway` service for the reason why NATS rejects it.',
+      en: 'To undelete keys, run `etcd-ops undelete`. To undelete keys in the console, two settings are needed. On the `gateway` service, set ETCD_OPS_GATEWAY_WRITER_NKEY_FILE to the key file of the NATS user `gateway-writer`. On the restorer service, set ETCD_OPS_UNDELETE_AUTH_DIR to a directory with etcd credentials. If the key file is already set, the log of the `gateway` service shows why NATS rejects that user.',
       zh: '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
     },
   },
   NO_CREDENTIAL: {
     status: 404,
     message: {
-      en: 'The restorers have no credentials for this running cluster',
+      en: 'The restorer service, which connects to etcd for the console, has no credentials for this running cluster',
       zh: 'restorer 没有该运行中集群的凭据',
     },
     why: {
-      en: 'The restorer services can access a running cluster only if it has a subdirectory in the directory that ETCD_OPS_UNDELETE_AUTH_DIR names.',
+      en: 'The restorer service reads the credentials of each cluster from a subdirectory of ETCD_OPS_UNDELETE_AUTH_DIR. There is no subdirectory for this cluster.',
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {
@@ -95,7 +98,7 @@ const REFUSALS = {
     status: 404,
     message: { en: 'The console of a fleet cannot write snapshot files', zh: '多集群控制台不生成快照文件' },
     why: {
-      en: 'In a fleet, snapshot files are written by the restorer service, on the host where that service runs.',
+      en: 'In a fleet (a multi-cluster installation), the restorer service writes snapshot files. It saves them on its own host.',
       zh: '快照文件由 restorer 写入其自己的目录。',
     },
     remedy: {
@@ -108,7 +111,7 @@ const REFUSALS = {
     message: { en: 'This console cannot write to the cluster', zh: '此控制台不能写入集群' },
     why: { en: 'The console was started without permission to write to etcd.', zh: '启动时未允许写入。' },
     remedy: {
-      en: 'Start `etcd-ops ui` with --allow-writes or --write-username. `up --ui` and `snapshot --ui` accept the same flags, and also --write-clusters.',
+      en: 'Start `etcd-ops ui` with --allow-writes or --write-username. If you start the console with `up --ui` or `snapshot --ui`, you can use either of these flags, or --write-clusters.',
       zh: '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
     },
   },
@@ -128,10 +131,10 @@ const REFUSALS = {
       zh: '制定计划后集群已发生变化；未写入任何内容',
     },
     why: {
-      en: 'Another client changed some of these keys, or their namespace is still being deleted.',
+      en: 'Another client changed some of the selected keys after you previewed the change, or their Kubernetes namespace is still being deleted.',
       zh: '其他客户端修改了其中的 key，或其命名空间仍在删除中。',
     },
-    remedy: { en: 'Review the new plan, and confirm it.', zh: '请查看新的计划并重新确认。' },
+    remedy: { en: 'Review the updated list of changes, and confirm it.', zh: '请查看新的计划并重新确认。' },
   },
   LEASE_CHANGED: {
     status: 409,
@@ -155,11 +158,11 @@ const REFUSALS = {
       zh: '所选 key 过多或过大，无法放入一个计划',
     },
     why: {
-      en: 'To plan the request, the server must keep all selected keys in memory, and it may use at most 256 MiB for that.',
+      en: 'To work out which keys to write, the server must hold all selected keys in memory. The selected keys need more than the limit of 256 MiB.',
       zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
     },
     remedy: {
-      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats on a machine that can read the backups directly.',
+      en: 'Select fewer keys, for example one namespace or a longer prefix. Alternatively, run `etcd-ops undelete` without --nats on a machine that can read the backups directly.',
       zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的机器上运行 `etcd-ops undelete`（不加 --nats）。',
     },
   },
@@ -167,7 +170,7 @@ const REFUSALS = {
     status: 503,
     message: { en: 'There is not enough memory to plan this request right now', zh: '暂时没有足够的内存来制定此计划' },
     why: {
-      en: 'All requests share 256 MiB of memory for planning, and other requests are using that memory.',
+      en: 'The server has 256 MiB of memory for previewing undeletes and rollbacks, and other requests are currently using that memory.',
       zh: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
     },
     remedy: { en: 'Try again in a minute, or select fewer keys.', zh: '请一分钟后重试，或选择更少的 key。' },
@@ -176,7 +179,7 @@ const REFUSALS = {
     status: 404,
     message: { en: 'The snapshot file no longer exists', zh: '快照文件已不存在' },
     why: {
-      en: 'The console keeps only the most recent snapshot files, for up to an hour.',
+      en: 'The console deletes a snapshot file after an hour, or sooner if newer snapshot files are requested.',
       zh: '控制台仅保留最近的快照文件，最长一小时。',
     },
     remedy: { en: 'Request the snapshot file again.', zh: '请重新生成该文件。' },

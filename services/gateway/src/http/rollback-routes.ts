@@ -65,7 +65,8 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
       {
         config: { needs: 'write' },
         schema: {
-          summary: 'Pins the current state, and rolls keys of the running cluster back as planned',
+          summary:
+            'Rolls keys of the running cluster back, as shown in the confirmed plan. The current state is first pinned (kept in the backups)',
           params: momentPathSchema,
           body: rollbackOrderSchema,
           response: { 200: PROGRESS, default: problemSchema },
@@ -125,7 +126,7 @@ async function openContext(
 function noOwnBackups(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
-      en: 'This console cannot roll back, because it connects to the cluster directly but reads the backups through restorers',
+      en: 'This console cannot roll back keys. It connects to etcd directly but reads the backups through the restorer service, and rollbacks do not support that combination',
       zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
     },
     remedy: {

@@ -57,7 +57,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters',
       {
         config: { needs: 'see' },
-        schema: answer('Lists the clusters that can be read', z.object({ clusters: z.array(clusterSchema) })),
+        schema: answer('Lists the clusters that the user can read', z.object({ clusters: z.array(clusterSchema) })),
       },
       async ({ session }) => ({
         clusters: (await reads.clusters()).filter(({ name }) => session.can('see', name)),
@@ -67,7 +67,10 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/timeline',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Returns the restorable ranges, full snapshots, gaps and pins', timelineSchema),
+        schema: clusterAnswer(
+          'Returns the full snapshots, the ranges of revisions that can and cannot be restored, and the pins (backups that are protected from deletion)',
+          timelineSchema,
+        ),
       },
       async ({ params }) => await reads.timeline(params.cluster),
     );
@@ -86,7 +89,10 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/moments',
       {
         config: { needs: 'see' },
-        schema: { ...clusterAnswer('Finds a point in time', momentSchema), querystring: findMomentQuerySchema },
+        schema: {
+          ...clusterAnswer('Finds a point in time in the backups', momentSchema),
+          querystring: findMomentQuerySchema,
+        },
       },
       async ({ params, query }) => await reads.findMoment(params.cluster, query),
     );
@@ -118,7 +124,10 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/',
       {
         config: { needs: 'see' },
-        schema: momentAnswer('Opens a point in time for reading, and returns the progress', openingSchema),
+        schema: momentAnswer(
+          'Prepares the backup of a point in time for browsing, and returns the progress',
+          openingSchema,
+        ),
       },
       async ({ params }) => await reads.open(params),
     );
@@ -179,7 +188,7 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
         config: { needs: 'read' },
         schema: {
           ...momentAnswer(
-            'Finds the keys whose value contains a text. Secrets are searched only with the permission to read them.',
+            'Finds the keys whose value contains a text. Kubernetes Secrets are searched only if the user has permission to read them.',
             searchPageSchema,
           ),
           body: searchQuerySchema,

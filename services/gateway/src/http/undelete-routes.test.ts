@@ -29,7 +29,7 @@ test('tells what to do when the keys are too large for a plan', async () => {
   };
   const problem = await ask({ planAgainstBackup: plan }, '/plan', { ...SELECT, now: '9@1' });
   expect(problem).toMatchObject({ status: 422, code: 'PLAN_TOO_LARGE' });
-  expect(problem.remedy).toContain('longer prefix, or run `etcd-ops undelete`');
+  expect(problem.remedy).toContain('longer prefix. Alternatively, run `etcd-ops undelete`');
 });
 
 test('tells to try again while plans of others take the memory', async () => {

@@ -73,7 +73,8 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       {
         config: { needs: 'write' },
         schema: {
-          summary: 'Writes keys from a point in time into the running cluster, as planned',
+          summary:
+            'Writes keys from the backup of a point in time into the running cluster, as shown in the confirmed plan',
           params: momentPathSchema,
           body: undeleteOrderSchema,
           response: { 200: PROGRESS, default: problemSchema },

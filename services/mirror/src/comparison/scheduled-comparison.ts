@@ -302,11 +302,11 @@ function differenceOf(source: KeyDigest | undefined, target: KeyDigest | undefin
 function compactedTooSoon(): EtcdOpsError {
   return new EtcdOpsError('ETCD_COMPACTED', {
     message: {
-      en: 'The target compacts its history faster than the comparison can read it',
+      en: 'The mirror could not be compared with its source, because the target cluster compacts revisions before the comparison has finished reading them',
       zh: '目标压缩历史的速度快于比较读取的速度',
     },
     remedy: {
-      en: 'Compact the target less often, or compare manually from time to time with `etcd-ops mirror compare`.',
+      en: 'Compact the target cluster less often, or compare manually from time to time with `etcd-ops mirror compare`.',
       zh: '请降低其压缩频率，或不时用 `etcd-ops mirror compare` 比较。',
     },
   });

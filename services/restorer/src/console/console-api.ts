@@ -129,7 +129,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     }),
     apiEndpoint({
       name: 'pin',
-      description: 'Pins a point in time so that retention keeps it, or releases a pin',
+      description: 'Pins a point in time, which protects its backups from automatic deletion, or releases a pin',
       request: pinRequestSchema,
       answer: pinAnswerSchema,
       timeoutOf: ({ tag }) => (tag === undefined ? undefined : TAGGED_PIN_MS),

@@ -47,7 +47,7 @@ export async function* answerGet(request: GetRequest, context: ReadContext): Par
 export async function* answerHistory(request: HistoryRequest, context: ReadContext): Parts {
   if (request.time !== undefined && request.revision !== undefined) {
     throw usage({
-      en: 'Specify either a time or a revision as the end of the history, not both',
+      en: 'Specify either a time or a revision as the end of the listed key history, not both',
       zh: '结束位置只能是时间或 revision 之一',
     });
   }

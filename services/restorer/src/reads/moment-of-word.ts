@@ -26,7 +26,7 @@ function parseWord(typed: string): MomentWord {
 function invalidMomentError(
   typed: string,
   why = {
-    en: 'specify a time, a revision, a revision with its timeline (184467@2), a pin, or latest',
+    en: 'specify a time, a revision, a revision with the number of its backup history (184467@2), the name of a pinned backup, or the word latest',
     zh: '请指定时间、revision、带时间线的 revision（184467@2）、固定点或 latest',
   },
 ): Error {

@@ -57,7 +57,7 @@ export class PagedRead implements AsyncDisposable {
 
 export function noSuchPage(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: { en: 'This page is no longer available', zh: '该页已失效' },
+    message: { en: 'This page of the results is no longer available', zh: '该页已失效' },
     remedy: {
       en: 'Request the first page again. Each page is kept for only one minute.',
       zh: '请从第一页重新请求：每页只保留一分钟。',

@@ -35,7 +35,10 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
   if (step <= 0) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `A key is too long for a NATS message of ${sizeMax} bytes`,
-      remedy: { en: 'Omit --nats to read the repository directly.', zh: '请去掉 --nats，直接读取仓库。' },
+      remedy: {
+        en: 'Omit --nats to read the backups directly from the backup store.',
+        zh: '请去掉 --nats，直接读取仓库。',
+      },
     });
   }
   const chunks = fields.flatMap(([name, value]) =>

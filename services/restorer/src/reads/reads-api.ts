@@ -75,7 +75,8 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
     apiEndpoint<object, unknown>({
       name: 'page',
       subject: `page.${sessions.reader}.>`,
-      description: 'Returns the next page of a reply. Each page names the NATS subject for requesting the next page',
+      description:
+        'Returns the next page of a reply. Each page contains the NATS subject to which you send the request for the next page',
       request: z.strictObject({}),
       answer: pageAnswerSchema,
       handler: (_, { subject }) => {

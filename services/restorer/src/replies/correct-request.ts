@@ -24,7 +24,7 @@ const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
   notes: [
-    'This command lists the clusters, and does nothing else. In other requests, specify one of these clusters in the field cluster.',
+    'The suggested command only lists the clusters. In other requests, put the name of one of the listed clusters into the field "cluster".',
   ],
 };
 
@@ -56,7 +56,8 @@ export async function correctRequest(
     given === undefined
       ? { fields: {}, notes: ['None of the fields in your request could be parsed.'], leftOut: ['cluster'] }
       : mendFields(withNamesInPlace(given, names), shape);
-  if (given !== undefined && !isFields(sent)) mended.notes.unshift('The request was converted to JSON.');
+  if (given !== undefined && !isFields(sent))
+    mended.notes.unshift('Your request was not a JSON object, so the suggested command converts it to JSON.');
   const isOfJob = schema === jobRequestSchema;
   const isOptional = ['status', 'fleet'].includes(endpoint.name) || (isOfJob && 'id' in mended.fields);
   const { cluster, ...known } = mendCluster(mended, names, isOptional);
@@ -110,7 +111,7 @@ function mendCluster(
   const cluster = typed === undefined ? only : nameMeant(typed, names);
   if (cluster !== undefined) {
     fields['cluster'] = cluster;
-    notes.push(`The cluster is assumed to be ${cluster}.`);
+    notes.push(`The suggested command assumes that you mean the cluster ${cluster}.`);
   }
   const clusters = [...new Set([cluster ?? [], names].flat())].slice(0, CLUSTERS_MAX);
   return { cluster, clusters, ...(names.length > CLUSTERS_MAX && { moreClusters: names.length - CLUSTERS_MAX }) };
@@ -128,7 +129,11 @@ async function firstPassing(
       const trial = await withTimeout(tryProposal(proposal, host, ended.signal), untilMs - monotonicMs());
       if (trial === undefined) {
         return {
-          found: changed(proposal, {}, 'There was no time to check this command against the backups.'),
+          found: changed(
+            proposal,
+            {},
+            'The suggested command is untested, because checking it against the backups took too long.',
+          ),
           obstacle,
         };
       }
@@ -142,18 +147,18 @@ async function firstPassing(
 }
 
 function showMoments(cluster: string): Proposal {
-  const note = `This command only lists the revisions and times that can be restored for ${cluster}.`;
+  const note = `The suggested command only lists the revisions and times that can be restored for ${cluster}.`;
   return { endpoint: 'list', fields: { cluster }, notes: [note] };
 }
 
 function correctionOf({ endpoint, fields, notes }: Proposal): Correction {
   const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
-  const search = `Because the field wait is set, the reply contains the result of the restore. If no reply arrives, the restore continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
+  const search = `The suggested command sets "wait", so its reply contains the result of the restore. If no reply arrives, the restore still continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
     command: requestCommand(endpoint, request, FLAGS),
     note:
       [...notes, ...(endpoint === 'restore' ? [search] : [])].join(' ') ||
-      'This command has the same values as your request.',
+      'The suggested command has the same values as your request.',
     subject: apiSubject(endpoint),
     request,
   };

@@ -58,9 +58,9 @@ export function judgeFleet(
   );
   const sentences = [
     state === 'well' && 'All is well.',
-    own.length > 0 && 'The fleet itself needs attention.',
+    own.length > 0 && 'The etcd-ops installation (the fleet) itself needs attention.',
     names.length === 0 ? 'No cluster is managed.' : `Clusters: ${counts.join(', ')}.`,
-    states.includes('unknown') && 'Unknown means that the backups or etcd could not be checked yet.',
+    states.includes('unknown') && 'The state "unknown" means that a cluster or its backups could not be checked yet.',
     groups.length > PROBLEMS_MAX && `\`etcd-ops status\` shows all ${groups.length} problems.`,
   ];
   const message = sentences.filter((one) => one !== false).join(' ');

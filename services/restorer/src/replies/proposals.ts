@@ -43,16 +43,20 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
         changed(
           without(same, isWhole ? ['write'] : ['write', 'diffs']),
           {},
-          'This command only shows the plan, and writes nothing.',
+          'The suggested command only shows which keys would change, and writes nothing.',
         ),
-        { endpoint: 'deleted', fields: { cluster }, notes: ['This command only lists what was deleted, and when.'] },
+        {
+          endpoint: 'deleted',
+          fields: { cluster },
+          notes: ['The suggested command only lists what was deleted, and when.'],
+        },
       ];
     case 'cancel':
     case 'job': {
       const note =
         endpoint === 'cancel'
-          ? 'This command only shows the job. To cancel the job, you need its id.'
-          : 'This command shows the job.';
+          ? 'The suggested command only shows the state of the job. To cancel the job, you need its id.'
+          : 'The suggested command shows the state of the job.';
       const job = changed({ ...same, endpoint: 'job' }, {}, note);
       return [job, without(job, ['id', 'kind'])];
     }
@@ -60,13 +64,21 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
       if (!isWhole || 'release' in same.fields) return [];
       return [
         same,
-        changed(same, { reason: 'Pinned by hand' }, 'A reason for the pin was added. You can change its text.'),
+        changed(
+          same,
+          { reason: 'Pinned by hand' },
+          'A pin needs a reason, so the suggested command adds one. You can change the text of the reason.',
+        ),
       ];
     case 'get':
       return [
         isWhole
           ? same
-          : changed(same, { keysOnly: true, limit: 20 }, 'This command therefore only lists the first keys.'),
+          : changed(
+              same,
+              { keysOnly: true, limit: 20 },
+              'Your request could not be fully corrected, so the suggested command only lists the names of up to 20 keys.',
+            ),
       ];
     default:
       return [isWhole ? same : without(same, ['values', 'fields'])];
@@ -81,13 +93,17 @@ function restoreProposals(given: Proposal, root: string | undefined): Proposal[]
     same = changed(
       same,
       { markCompacted: true },
-      'markCompacted was added, which discards the history of the restored data.',
+      'The suggested command adds "markCompacted", which discards the older revisions of the restored data.',
     );
   }
-  let all = changed(same, { allMembers: true }, 'allMembers builds a data directory for each member.');
+  let all = changed(
+    same,
+    { allMembers: true },
+    'The field "allMembers" makes the restore write a data directory for each member.',
+  );
   if (![...BUMPS, ...PLACES, 'allMembers'].some(has)) {
     const note =
-      'safeBump bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
+      'The field "safeBump" bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
     all = changed(all, { safeBump: true }, note);
   }
   const inNewFolder = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
@@ -106,7 +122,7 @@ function restoreProposals(given: Proposal, root: string | undefined): Proposal[]
 function asPlan(proposal: Proposal): Proposal {
   if (proposal.endpoint === 'plan') return proposal;
   const note =
-    'This command therefore only shows the plan. If the plan has the revision that you want, send the same request to etcdops.restore.';
+    'The suggested command restores nothing, and only shows the plan for the restore. If the plan has the revision that you want, send the same request to etcdops.restore.';
   return changed({ ...proposal, endpoint: 'plan' }, {}, note);
 }
 
@@ -119,5 +135,5 @@ function without(proposal: Proposal, names: readonly string[]): Proposal {
   const gone = names.filter((name) => name in proposal.fields);
   if (gone.length === 0) return proposal;
   const fields = Object.fromEntries(Object.entries(proposal.fields).filter(([name]) => !gone.includes(name)));
-  return changed({ ...proposal, fields }, {}, `This command omits ${gone.join(', ')} from your request.`);
+  return changed({ ...proposal, fields }, {}, `The suggested command omits ${gone.join(', ')} from your request.`);
 }

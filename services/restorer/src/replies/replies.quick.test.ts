@@ -147,7 +147,9 @@ describe('replies to a person', skipFor(missingServers()), () => {
   test('a correction names each change, and keeps the instant of a relative time', async () => {
     const beforeMs = Date.now();
     const { note, request } = (await ask('restore', { cluster: 'tset', when: 'now' })).error!.correction!;
-    expect(note).toMatch(/when was renamed to time.*cluster is assumed to be test.*allMembers.*safeBump.*etcdops\.job/);
+    expect(note).toMatch(
+      /when was renamed to time.*assumes that you mean the cluster test.*allMembers.*safeBump.*etcdops\.job/,
+    );
     expect(Date.parse(String(request['time']))).toBeGreaterThanOrEqual(beforeMs);
     expect((await ask('restore', { revison: 9_999 })).error?.correction?.note).toContain('9999 cannot be restored');
     const { message, remedy } = (await ask('restore', { allMembers: true, dataDir: '/var/lib/etcd' })).error!;

@@ -35,7 +35,7 @@ export async function readShortStatus(
   const next = first + limit < names.length ? names[first + limit - 1] : undefined;
   const shorter =
     short === true ? '' : `For a short summary, run \`${requestCommand('status', { cluster, short: true })}\`. `;
-  const hint = `${shorter}To find a restore, send the cluster name to etcdops.job. This works even if the nats command timed out while it waited for the restore.`;
+  const hint = `${shorter}To see the state of a restore, send the cluster name to the NATS subject etcdops.job. This works even if the nats command timed out while it waited for the restore.`;
   return { verdict, hint, lines: lines.slice(first, first + limit), ...(next !== undefined && { next }) };
 }
 

@@ -32,7 +32,7 @@ async function findObstacle(
 ): Promise<string | undefined> {
   assert(!('write' in fields), 'A trial must not write');
   const endpoint = host.endpoints.get(name);
-  if (endpoint === undefined) return `This restorer does not serve ${name}`;
+  if (endpoint === undefined) return `This restorer service does not accept ${name} requests`;
   const { data: request, error } = endpoint.request.safeParse(fields);
   if (error !== undefined) return `The request needs ${error.issues.map(({ path }) => path.join('.')).join(', ')}`;
   if (name === 'restore') {

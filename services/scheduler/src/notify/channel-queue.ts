@@ -78,7 +78,7 @@ export class ChannelQueue {
     if (this.#queuedEvents + events.length > QUEUED_EVENTS_MAX) {
       this.#logLoss(events, {
         attempt: 0,
-        reason: `More than ${QUEUED_EVENTS_MAX} events are queued for this channel`,
+        reason: `More than ${QUEUED_EVENTS_MAX} events are queued for this notification channel`,
       });
       return Promise.resolve(false);
     }

@@ -59,10 +59,10 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     codeFields: ['errcode'],
     rateCodes: [130_101, 410_100, 660_026],
     causes: {
-      90_030: 'the quota of the organization is used up',
+      90_030: 'the DingTalk message quota of the organization is used up',
       300_001: 'the access token is wrong',
       300_005: 'the access token is wrong',
-      310_000: 'the signature, the keyword or the IP address does not match the settings of the robot',
+      310_000: 'the signature, the keyword or the IP address does not match the security settings of the chat robot',
     },
   },
   // Feishu allows 100 messages a minute (open.feishu.cn, custom bots). The signature is an HMAC of an empty message, and the HMAC key
@@ -84,10 +84,10 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     codeFields: ['code', 'StatusCode'],
     rateCodes: [9_499, 11_232],
     causes: {
-      19_001: 'the address of the bot is wrong',
-      19_021: 'the signature is wrong, or the clock is off by more than an hour',
-      19_022: 'the IP address is not allowed',
-      19_024: 'the message does not contain the keyword of the bot',
+      19_001: 'the webhook URL of the chat bot is wrong',
+      19_021: 'the signature is wrong, or the clock of this host is off by more than an hour',
+      19_022: 'the IP address of this host is not on the allowlist of the chat bot',
+      19_024: 'the message does not contain the keyword that the chat bot requires',
     },
   },
   // WeCom allows 20 messages a minute, each of up to 2,048 bytes (developer.work.weixin.qq.com/document/path/91770). The key in the URL is
@@ -101,7 +101,7 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     request: (text, { url }) => ({ url, body: { msgtype: 'text', text: { content: text } } }),
     codeFields: ['errcode'],
     rateCodes: [45_009, 45_033],
-    causes: { 93_000: 'the key of the robot is wrong' },
+    causes: { 93_000: 'the key in the webhook URL of the chat robot is wrong' },
   },
   // Teams allows 60 messages in 30 s (MicrosoftDocs/msteams-docs, "Rate limiting for connectors"). With this text size, five texts and
   // their cards together stay below the Teams size limit of 28 KB.

@@ -36,7 +36,7 @@ test('the heartbeat is a GET every 30 s, and each series of failures is logged o
   for (; nowMs < 180_000; nowMs += 1_000) await heartbeat.beat(new AbortController().signal);
   expect(calls).toEqual(answers.map(() => 'GET /api/push/s3cret?status=up&ping='));
   expect(lines).toEqual([
-    expect.stringContaining('has no check for the heartbeat URL'),
+    expect.stringContaining('does not know the heartbeat URL'),
     expect.stringContaining('returned HTTP 404'),
     expect.stringContaining('web page'),
   ]);

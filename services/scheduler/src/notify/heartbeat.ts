@@ -102,7 +102,10 @@ export async function callHeartbeat(
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
   if (answer.startsWith('OK (not found)')) {
-    throw new DeliveryError('The monitor has no check for the heartbeat URL', false);
+    throw new DeliveryError(
+      'The monitoring service does not know the heartbeat URL: it has no check with that address',
+      false,
+    );
   }
   return { isPage: isWebPage(answer) };
 }

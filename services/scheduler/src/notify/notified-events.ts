@@ -80,7 +80,7 @@ export function eventsOfDead(
     at: letter.deadAt,
     ...(cluster === undefined ? {} : { cluster }),
     text: {
-      en: `A task on ${letter.subject} could not be read and was skipped: ${letter.cause.message}`,
+      en: `A queued task on the NATS subject ${letter.subject} could not be read and was skipped: ${letter.cause.message}`,
       zh: `${letter.subject} 上的一个任务无法读取，已被跳过：${letter.cause.message}`,
     },
     failure: letter.cause,
@@ -137,8 +137,8 @@ function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact
   }
   if (cause !== 'fork') return [];
   const text = {
-    en: `The history of the cluster ${cluster} has diverged from the changes captured up to revision ${after}, so the cluster was restored or replaced. Timeline ${timeline} begins at revision ${revision}`,
-    zh: `集群 ${cluster} 与已捕获至 revision ${after} 的历史发生分叉，说明它已被恢复或替换。时间线 ${timeline} 从 revision ${revision} 开始`,
+    en: `The history of the cluster ${cluster} has diverged from the changes captured up to revision ${after}, so the cluster was restored or replaced. Backups continue in a new backup history (timeline). Timeline ${timeline} begins at revision ${revision}`,
+    zh: `集群 ${cluster} 与已捕获至 revision ${after} 的历史发生分叉，说明它已被恢复或替换。备份在新的备份历史（时间线）中继续。时间线 ${timeline} 从 revision ${revision} 开始`,
   };
   return [{ ...base, id, what: 'fork', text }];
 }
@@ -158,8 +158,8 @@ function proofsThatFailed(result: TaskResult): Extract<HealthProblem, { id: 'pro
         typeof unusable === 'string'
           ? { en: unusable, zh: unusable }
           : {
-              en: `the chain up to revision ${to} does not match the hash recorded from etcd`,
-              zh: `至 revision ${to} 的备份链与从 etcd 记录的哈希不一致`,
+              en: `the data restored from the backups up to revision ${to} does not match the hash recorded from etcd`,
+              zh: `从备份恢复至 revision ${to} 的数据与从 etcd 记录的哈希不一致`,
             },
     }));
   if (damage !== undefined) return [...chains, { damage }];

@@ -12,7 +12,7 @@ export class AmbiguousUrlError extends EtcdOpsError {
         zh: `${path} 第 ${line} 行有 URL 之外的内容`,
       },
       remedy: {
-        en: 'Keep one URL on one line, and begin comments with #. Put a signing secret into the file that --notify-secret-file names.',
+        en: 'The file must contain a single URL on a single line, and comments must begin with #. If the webhook has a signing secret, put the secret into the file that --notify-secret-file names.',
         zh: '请只保留一个 URL 并写在一行内，注释以 # 开头。密钥应放在 --notify-secret-file 中。',
       },
     });
@@ -36,7 +36,7 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
   const joined = lines.length > 1 ? joinLines(text) : undefined;
   if (joined !== undefined) {
     warn?.({
-      en: `${path} has several lines, which are read as one URL up to the first comment. Keep one URL on one line.`,
+      en: `${path} has several lines. The lines before the first comment were joined and read as one URL. Put the whole URL on a single line.`,
       zh: `${path} 有多行，第一条注释之前的各行被连成一个 URL。请只保留一个 URL 并写在一行内。`,
     });
     return joined;

@@ -201,7 +201,7 @@ export async function readWebhook({
   if (secret === '') throw unusable({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
   if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(name)) {
     throw unusable({
-      en: `Only the formats dingtalk, feishu and pagerduty take a secret, and this webhook has the format ${name}`,
+      en: `Only the formats dingtalk, feishu and pagerduty take a secret, but this webhook has the format ${name}`,
       zh: `只有 dingtalk、feishu 与 pagerduty 格式使用密钥，而此 webhook 的格式是 ${name}`,
     });
   }

@@ -36,7 +36,9 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
     },
     async write(alerts) {
       if (alerts.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {
-        throw new Error('Nothing is written to the mount point of a disk that is not mounted');
+        throw new Error(
+          'The notification state was not saved, because the disk that holds the backups may not be mounted',
+        );
       }
       const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const key = noticesKey(spec.name, (noticesNumber(keys.at(-1) ?? '') ?? 0) + 1);

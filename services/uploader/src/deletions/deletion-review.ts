@@ -172,7 +172,7 @@ export class DeletionReview {
       if (written !== undefined) return;
     }
     throw new EtcdOpsError('BUS_FAILED', {
-      message: `Could not update ${key} in NATS, because other uploaders changed it ${WRITES_MAX} times in the meantime`,
+      message: `Could not update ${key} in NATS, because other uploader processes changed that entry during each of ${WRITES_MAX} attempts`,
     });
   }
 

@@ -44,6 +44,6 @@ export async function beginHistory(
     return { watch, point: { timeline, clusterId, revision, digest, digestRows: watch.overlap.seen?.rowCount ?? 0 } };
   }
   throw new EtcdOpsError('ETCD_COMPACTED', {
-    message: `Capture of ${telemetry.cluster} could not start: in each of ${BEGIN_TRIES_MAX} attempts, etcd compacted its current revision before the watch delivered it`,
+    message: `etcd-ops could not start to capture the changes of ${telemetry.cluster}. In each of ${BEGIN_TRIES_MAX} attempts, etcd compacted its current revision before the watch delivered it`,
   });
 }

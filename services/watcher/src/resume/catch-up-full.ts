@@ -68,7 +68,7 @@ export async function catchUpByFull(
   const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
   const taskId = await requestFull({ ...request, ...limited }).catch((cause: unknown) => {
     if (!limit.aborted || signal.aborted) throw cause;
-    const message = `Capture needs a full snapshot to catch up with etcd, but the snapshot could not be requested within ${limitMs} ms`;
+    const message = `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot could not be requested within ${limitMs} ms`;
     throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
   });
   let hasEnded = false;
@@ -86,7 +86,7 @@ export async function catchUpByFull(
   const outcome = await pollUntil<CaughtUp | 'forked'>(probe, polling);
   if (outcome !== undefined) return outcome;
   throw new EtcdOpsError('ETCD_TIMEOUT', {
-    message: `Capture of ${telemetry.cluster} needs a full snapshot to catch up with etcd, but none was uploaded within ${spec.timeouts.snapshotMs} ms`,
+    message: `The continuous backup of ${telemetry.cluster} has fallen behind etcd, and needs a full snapshot to catch up. No full snapshot was uploaded within ${spec.timeouts.snapshotMs} ms`,
   });
 }
 
@@ -99,7 +99,7 @@ function notCaughtUp(done: LastDone): 'forked' {
   if (code === 'CLUSTER_FORKED') return 'forked';
   throw new EtcdOpsError('ETCD_FAILED', {
     message: done.ok
-      ? 'The full snapshot that was taken to catch up with etcd does not continue from the captured revisions'
-      : `The full snapshot that capture needs to catch up with etcd failed: ${typeof message === 'string' ? message : 'unknown'}`,
+      ? 'The continuous backup fell behind etcd, so a full snapshot was taken to catch up. That snapshot does not continue from the revisions that were already captured'
+      : `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot failed: ${typeof message === 'string' ? message : 'unknown'}`,
   });
 }

@@ -184,10 +184,20 @@ async function checkBeforeWatch(
   return seen;
 }
 
+/** The sentence that explains each kind of evidence in the error message. The log event has the id in its field `evidence`. */
+const EVIDENCE_TEXTS: Record<ForkEvidence, string> = {
+  'timeline-begun': 'A newer backup history (timeline) has already begun',
+  'cluster-id': 'The cluster id has changed',
+  'head-below': 'The current revision of the cluster is lower than the last captured revision',
+  'raft-index': 'The raft index of a member has gone backwards',
+  'rows-differ': 'At the last captured revision, the cluster has different changes than the backups',
+  'rows-missing': 'The cluster does not have the changes of the last captured revision',
+};
+
 function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<'telemetry'>): NewHistory {
   const { timeline, revision, newestTimeline } = resume;
   const error = new EtcdOpsError('CLUSTER_FORKED', {
-    message: `The history of ${telemetry.cluster} has diverged from its backups, and does not continue from revision ${revision} of timeline ${timeline}: ${evidence}`,
+    message: `The history of ${telemetry.cluster} has diverged from its backups, which end at revision ${revision} of timeline ${timeline}. ${EVIDENCE_TEXTS[evidence]}`,
   });
   const found = `${timeline}/${revision}/${evidence}`;
   const logForked = (): void => {

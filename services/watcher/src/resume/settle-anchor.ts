@@ -88,7 +88,9 @@ async function awaitFirstAnswer(
     await sleepForResponse(clock, anchorWaitMs, ended);
     // etcd has already responded, so time spent waiting for memory does not count towards the timeout.
     while (watch.awaitsMemory) {
-      onWaiting?.('waiting for memory, which this watcher is using to catch up other clusters');
+      onWaiting?.(
+        'waiting for memory, because this process is using its memory to read the missed changes of other clusters',
+      );
       await sleepForResponse(clock, anchorWaitMs, ended);
     }
   };

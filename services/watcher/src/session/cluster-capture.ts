@@ -265,7 +265,7 @@ export class ClusterCapture {
     if (untried === undefined) return;
     this.#preferredEndpoints = untried;
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-      message: `The cluster has a split brain, and the history of ${endpoint} does not continue the captured history. Trying ${untried.join(', ')}`,
+      message: `The cluster has a split brain, and the data at ${endpoint} does not match the changes that were captured so far. Trying ${untried.join(', ')}`,
     });
   }
 
@@ -440,8 +440,8 @@ function explainNewClusterId(error: unknown): never {
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: { en: 'etcd reports a new cluster id', zh: 'etcd 返回了新的集群 ID' },
     remedy: {
-      en: 'This is expected after a restore. The watcher reconnects automatically.',
-      zh: '恢复之后出现此情况属于正常，watcher 会自动重新连接。',
+      en: 'This is expected after a restore. etcd-ops reconnects automatically.',
+      zh: '恢复之后出现此情况属于正常，etcd-ops 会自动重新连接。',
     },
     cause: error,
   });
