@@ -21,7 +21,9 @@ export const sessionQuerySchema = z.object({
     .min(1)
     .max(200)
     .exactOptional()
-    .describe('The cluster whose permissions are listed. If absent, the permissions on any cluster are listed'),
+    .describe(
+      'The cluster whose permissions are listed. If no cluster is given, every permission that the user has for at least one cluster is listed',
+    ),
 });
 
 export const sessionSchema = z.object({
@@ -35,7 +37,12 @@ export const sessionSchema = z.object({
   provider: z.string().exactOptional().describe('Name of the OpenID Connect provider'),
   endsAt: timeSchema.exactOptional().describe('The latest time at which the session ends'),
   commandPrefix: z.string().exactOptional().describe('The prefix that replaces `etcd-ops` in suggested commands'),
-  hasFleet: z.literal(true).exactOptional().describe('This server shows a fleet: `/fleet` lists its clusters'),
+  hasFleet: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      'Set if this server shows a fleet (a multi-cluster installation). The route `/fleet` then lists the clusters',
+    ),
 });
 export type SessionFacts = z.infer<typeof sessionSchema>;
 
@@ -46,5 +53,5 @@ export const signInSchema = z.strictObject({
 export type SignIn = z.infer<typeof signInSchema>;
 
 export const signOutQuerySchema = z.object({
-  everywhere: z.stringbool().default(false).describe('Ends all sessions of the user'),
+  everywhere: z.stringbool().default(false).describe('Signs the user out on all devices'),
 });

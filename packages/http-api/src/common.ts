@@ -12,6 +12,9 @@ export const problemSchema = z.object({
   detail: z.string().describe('Why'),
   code: z.string().describe('The error code, which is the same as on the command line'),
   remedy: z.string().describe('What to do'),
-  needs: z.string().exactOptional().describe('The permission that the session is missing'),
+  needs: z
+    .string()
+    .exactOptional()
+    .describe('The permission that the request needs, and that the signed-in user does not have'),
 });
 export type Problem = z.infer<typeof problemSchema>;

@@ -13,7 +13,7 @@ export const taskSchema = z.object({
   unproven: z
     .enum(['no-key', 'open', 'failed'])
     .exactOptional()
-    .describe('Why a finished test restore did not verify the backups'),
+    .describe('Why a test restore ran to its end without confirming that the backups are correct'),
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),
   failure: describedFailureSchema.exactOptional(),
@@ -41,7 +41,7 @@ export const clusterDetailsSchema = z.object({
   asOf: timeSchema,
   cluster: fleetClusterSchema,
   problems: serviceProblemsSchema,
-  lacksKey: z.literal(true).exactOptional().describe('The restorers cannot decrypt the backups'),
+  lacksKey: z.literal(true).exactOptional().describe('Set if the restorer service has no key to decrypt the backups'),
   seenAt: timeSchema.exactOptional().describe('When the members were last polled'),
   isSilent: z
     .literal(true)
@@ -61,7 +61,7 @@ export const clusterSettingsSchema = z.object({
     .array(z.string())
     .exactOptional()
     .describe(
-      'The members that have a restorer service on their host. The pool of each such restorer is named after the member',
+      'The members that have a restorer service on their host. To send a restore to one of these hosts, use the member name as the `pool`',
     ),
   settings: z.array(z.object({ name: z.string(), value: z.string(), isDefault: z.boolean() })),
 });
@@ -107,7 +107,9 @@ export const restoreOrderSchema = z.strictObject({
   changes: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
     .exactOptional()
-    .describe('Changes to the restored state, named as in the request `etcdops.restore`: `keepHistory`, `leases`, ...'),
+    .describe(
+      'Options that modify the restored data, such as `keepHistory` and `leases`. They have the same names as in the NATS request `etcdops.restore`',
+    ),
   revision: revisionSchema.min(1).exactOptional().describe('The revision to restore. The default is the newest'),
   timeline: z.int().min(1).exactOptional(),
   members: z
@@ -124,11 +126,13 @@ export const restoreOrderSchema = z.strictObject({
   asFile: z
     .literal(true)
     .exactOptional()
-    .describe('Writes `snapshot.db`, a standard snapshot file, into the directory of the only member'),
+    .describe(
+      'Writes `snapshot.db`, a standard snapshot file, instead of a data directory. Give exactly one member, whose directory receives the file',
+    ),
   isWatched: z
     .boolean()
     .describe(
-      'Bumps the revision above any that clients have seen. Set it if clients remember revisions, as Kubernetes does',
+      'Bumps the revision of the restored cluster above every revision that clients have seen. Set this field if clients remember revisions, as Kubernetes does',
     ),
 });
 export type RestoreOrder = z.infer<typeof restoreOrderSchema>;
@@ -155,7 +159,7 @@ export const restorePlanSchema = z.object({
     .number()
     .exactOptional()
     .describe(
-      'The estimated duration of the restore. It assumes that each member takes as long as the last test restore',
+      'The estimated duration of the restore. The estimate assumes that restoring each member takes as long as the most recent test restore took',
     ),
   continuesAt: revisionSchema.exactOptional(),
   token: clusterTokenSchema.describe(

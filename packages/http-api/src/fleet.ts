@@ -46,7 +46,7 @@ const openDeletionSchema = z.object({
     .string()
     .exactOptional()
     .describe(
-      'The id to select with `deletion` in a plan. It is absent if several deletions together raised the alarm',
+      'The id of the deletion. To undelete its keys, pass the id in the field `deletion` of an undelete plan. The id is absent if several deletions together raised the alarm',
     ),
   at: timeSchema,
   what: z.enum(['namespace', 'definition', 'keys']),
@@ -58,12 +58,19 @@ const openDeletionSchema = z.object({
   accident: z
     .string()
     .exactOptional()
-    .describe('Like `id`, but also selects the related deletions just before and after'),
+    .describe(
+      'An id that can be used instead of `id`. It selects this deletion, and also the related deletions just before and after it',
+    ),
   moreDeletions: z
     .int()
     .exactOptional()
-    .describe('The number of related deletions that would have raised their own alarms'),
-  release: z.object({ name: z.string(), namespace: z.string() }).exactOptional().describe('That Helm uninstalled'),
+    .describe(
+      'The number of related deletions that are included in this alarm, although each was serious enough for a separate alarm',
+    ),
+  release: z
+    .object({ name: z.string(), namespace: z.string() })
+    .exactOptional()
+    .describe('The Helm release that was uninstalled'),
   objects: z
     .array(z.string())
     .exactOptional()
@@ -81,7 +88,9 @@ const clusterProblemSchema = healthProblemSchema.extend({
       store: z.string().exactOptional().describe('The store that causes the problems'),
     })
     .exactOptional()
-    .describe('Problems with the same key can be shown as a single problem, even if they belong to different clusters'),
+    .describe(
+      'Problems that have the same `group.key` can be shown as a single problem, even if they belong to different clusters',
+    ),
   deletion: openDeletionSchema
     .omit({ others: true })
     .exactOptional()
@@ -90,7 +99,7 @@ const clusterProblemSchema = healthProblemSchema.extend({
     .object({ pin: z.string(), command: z.array(z.string()) })
     .exactOptional()
     .describe(
-      'The pin on the state before the deletion, and the command that releases the pin. Releasing the pin acknowledges the deletion',
+      'The pin that keeps the state before the deletion in the backups, and the command that releases the pin. Releasing the pin clears the alarm',
     ),
   hasVolumes: z
     .literal(true)
@@ -102,7 +111,7 @@ export type ClusterProblem = z.infer<typeof clusterProblemSchema>;
 export const serviceProblemsSchema = z
   .array(healthProblemSchema)
   .exactOptional()
-  .describe('The services that are not running');
+  .describe('The etcd-ops services that are not running');
 
 /** One row of the web console's list of clusters. */
 export const fleetClusterSchema = z.object({
@@ -127,7 +136,9 @@ export const fleetClusterSchema = z.object({
   counts: z
     .tuple([z.number(), z.number()])
     .exactOptional()
-    .describe('The number of members, keys or bytes that the state of the cluster refers to, and the total number'),
+    .describe(
+      'Two numbers that give details for `state`: a count of members, keys or bytes, and the corresponding total',
+    ),
   failure: describedFailureSchema.exactOptional(),
   deletion: openDeletionSchema
     .exactOptional()
@@ -152,8 +163,13 @@ export const fleetClusterSchema = z.object({
   isProofUnknown: z
     .literal(true)
     .exactOptional()
-    .describe('The repository may have a test restore record that was not read'),
-  behind: z.int().exactOptional().describe('The number of revisions that are not captured yet'),
+    .describe(
+      'Set if it is unknown whether a test restore has run, because the records of test restores were not read from the backup store',
+    ),
+  behind: z
+    .int()
+    .exactOptional()
+    .describe('The number of revisions that etcd has written, but that etcd-ops has not yet read from etcd'),
   databaseBytes: z.number().exactOptional(),
   quotaBytes: z.number().exactOptional(),
   isAlmostFull: z.literal(true).exactOptional(),

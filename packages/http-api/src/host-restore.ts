@@ -4,12 +4,20 @@ import { clusterTokenSchema, restoreOrderSchema, restorePlanSchema } from './fle
 
 const hostSchema = z.strictObject({
   member: z.string().min(1).max(200),
-  pool: z.string().min(1).max(200).describe('ETCD_OPS_RESTORE_POOL of the restorer on the host of the member'),
+  pool: z
+    .string()
+    .min(1)
+    .max(200)
+    .describe('The value of ETCD_OPS_RESTORE_POOL that is set for the restorer service on the host of this member'),
   dataDir: z.string().min(1).max(4_096),
 });
 export type RestoreHost = z.infer<typeof hostSchema>;
 
-const initialClusterSchema = z.string().min(1).max(65_536).describe('All members, as for --initial-cluster of etcd');
+const initialClusterSchema = z
+  .string()
+  .min(1)
+  .max(65_536)
+  .describe('All members of the cluster, in the format of the etcd flag --initial-cluster');
 
 /**
  * Request to plan a restore in which each member's data directory is written by the restorer service on that member's own host. The
@@ -33,12 +41,14 @@ export const hostRestoreStartSchema = z
     continuesAt: revisionSchema.exactOptional(),
     token: clusterTokenSchema
       .exactOptional()
-      .describe('Without a token, two restores to the same data get the same cluster ID'),
+      .describe(
+        'The cluster token. If no token is given, two clusters that are restored from the same data get the same cluster ID',
+      ),
     initialCluster: initialClusterSchema,
     host: hostSchema,
     changes: restoreOrderSchema.shape.changes,
   })
   .describe(
-    'The restore of one member. All members must use the revision, timeline, `continuesAt` and `token` of the same plan',
+    'A request to restore one member. Copy `revision`, `timeline`, `continuesAt` and `token` from the restore plan, and use the same plan for all members',
   );
 export type HostRestoreStart = z.infer<typeof hostRestoreStartSchema>;

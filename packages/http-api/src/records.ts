@@ -8,7 +8,7 @@ export const fleetTasksSchema = z.object({
   tasks: z
     .array(taskSchema.extend({ cluster: z.string() }))
     .describe(
-      'Running tasks, then failed tasks, then the last task of each kind and cluster. Each group is sorted newest first',
+      'The tasks, in three groups: running tasks, failed tasks, and the most recent task of each kind for each cluster. Each group is sorted newest first',
     ),
   more: z.int().describe('The number of tasks that are not listed'),
 });
@@ -38,8 +38,15 @@ export const auditPageSchema = z.object({
       }),
     )
     .describe('Newest first'),
-  next: z.int().exactOptional().describe('The cursor for `before`, if there may be older entries'),
-  isStored: z.boolean().describe('If false, the log has only the most recent actions since this server started'),
+  next: z
+    .int()
+    .exactOptional()
+    .describe('Pass this value as `before` to get the next page. It is present only if there may be older entries'),
+  isStored: z
+    .boolean()
+    .describe(
+      'Whether the audit log is stored persistently. If false, the log is kept in memory, and has only the most recent actions since this server started',
+    ),
 });
 export type AuditPage = z.infer<typeof auditPageSchema>;
 
@@ -52,5 +59,5 @@ export const keptTextPathSchema = z.object({
   id: z
     .string()
     .regex(/^[\w-]{16,64}$/)
-    .describe('A random id that the console page chooses for the search text'),
+    .describe('The id under which the text of a search is saved. The console page chooses the id at random'),
 });

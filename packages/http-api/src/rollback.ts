@@ -49,12 +49,16 @@ export const rollbackSummarySchema = z.object({
           .array(z.string())
           .exactOptional()
           .describe(
-            'A diff, with - for the current value and + for the value after the rollback. It needs the permission to read values',
+            'A diff, with - for the current value and + for the value after the rollback. The diff is included only if the user has permission to read values',
           ),
       }),
     )
-    .describe('The first changes of each action'),
-  leased: z.int().describe('Changed keys that have or had a lease'),
+    .describe('A sample of the planned changes. It has the first few keys for each action (create, revert and delete)'),
+  leased: z
+    .int()
+    .describe(
+      'The number of keys to change that are attached to a lease now, or were attached to one at the target revision',
+    ),
   confirm: z
     .array(z.object({ kind: guardedSchema, keys: z.int(), examples: z.array(z.string()) }))
     .describe('The deletions that need a separate confirmation'),
@@ -74,8 +78,10 @@ export const rollbackSummarySchema = z.object({
   continues: z.boolean().describe('Whether this plan finishes an interrupted rollback'),
   unpinnable: z
     .boolean()
-    .describe('The current state of this cluster cannot be pinned in the backups, so the rollback needs `withoutPin`'),
+    .describe(
+      'Set if the current state of the cluster cannot be pinned (kept in the backups) before the rollback. The request must then set `withoutPin`',
+    ),
   command,
-  plan: plan.unwrap().describe('The token that confirms this plan'),
+  plan: plan.unwrap().describe('The token of this plan. Send it with the request that carries out the rollback'),
 });
 export type RollbackSummary = z.infer<typeof rollbackSummarySchema>;

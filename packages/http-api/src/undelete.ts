@@ -10,7 +10,9 @@ export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend(
   plan: z
     .string()
     .regex(/^[\w-]{64,100}$/)
-    .describe('The token of the confirmed plan. Nothing is written if the plan has changed since'),
+    .describe(
+      'The token of the confirmed plan. Nothing is written if the keys to write have changed since that plan was made',
+    ),
 });
 export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 
@@ -19,7 +21,7 @@ const undeleteLineSchema = z.discriminatedUnion('state', [
   z.object({
     state: z
       .literal('opening')
-      .describe('The request has started, and the point in time is being read from the backups again'),
+      .describe('The work has started. The server is reading the selected keys from the backups again'),
   }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),
   z.object({
@@ -27,7 +29,7 @@ const undeleteLineSchema = z.discriminatedUnion('state', [
     written: z.int(),
     changedMeanwhile: z
       .array(keySchema)
-      .describe('The keys that were skipped, because another client changed them after the plan'),
+      .describe('The keys that were skipped, because another client changed them after the plan was made'),
     remaining: z
       .array(keySchema)
       .exactOptional()
@@ -36,7 +38,7 @@ const undeleteLineSchema = z.discriminatedUnion('state', [
       .object({ moment: momentIdSchema, command: z.array(z.string()) })
       .exactOptional()
       .describe(
-        'For a rollback: the pinned state from before the rollback, and the arguments of the command that undoes the rollback',
+        'Set only for a rollback. It names the state before the rollback, which is kept in the backups, and has the arguments of the command that undoes the rollback',
       ),
     verified: z.int().exactOptional().describe('The number of written keys that were verified by reading them back'),
     vanished: z

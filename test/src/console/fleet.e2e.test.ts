@@ -269,7 +269,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.reload();
 
     await pressByKeyboard(page, intended);
-    await dialog.getByText(`releases the pin of revision ${pin.revision},`).waitFor();
+    await dialog.getByText(`releases the pin that protects revision ${pin.revision},`).waitFor();
     await checkPage(page, 'acknowledge', { inOneTheme: true });
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     expect(await pins()).toHaveLength(others.length + 1);

@@ -31,7 +31,7 @@ const EN = {
   notInRole: (right: Right) =>
     `This action requires the ${ROLES[right]} role${right === 'read-secrets' ? ', or another role with permission to read Secrets' : ''}. Ask an admin of this console.`,
   account: (user: string) => `Account: ${user}`,
-  until: (time: string) => `Your session ends at ${time} at the latest.`,
+  until: (time: string) => `You will be signed out at ${time} at the latest.`,
   signOut: 'Sign out',
   signOutEverywhere: 'Sign out on all devices',
 };

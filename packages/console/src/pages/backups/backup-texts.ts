@@ -15,7 +15,7 @@ const EN = {
   seeKeys: 'See the keys',
   older: (fulls: number) => `Show ${count(fulls, 'older snapshot')}`,
   verdicts: {
-    open: 'Not yet compared: the restored data has not been compared with etcd yet, or a consistency check could not read a delta.',
+    open: 'Not yet compared: this backup is not verified yet. Either its restored data has not been compared with etcd, or an incremental backup (delta) could not be read during the check.',
     unreadable: 'Unknown: the verification record could not be read.',
   },
   backUp: 'Back up now',
@@ -24,20 +24,20 @@ const EN = {
   backingUp: 'Backing up… You may leave this page.',
   backedUp: (name: string) => `Backed up and pinned as ${name}`,
   mayGoOn:
-    'If the server received the request, the backup continues. It will then appear below, under the name that you gave it.',
-  nameTaken: 'A pin with this name already exists.',
+    'If the server received the request, the backup is still being taken. The finished backup will appear below, under the name that you gave it.',
+  nameTaken: 'A pin with this name already exists. Choose another name for the backup.',
   pins: 'Pins and retention',
   keeps: (rules: string) => `Retention keeps ${rules}.`,
   pinName: 'Name (optional)',
   pinReason: 'Reason for the pin',
   pin: (moment: string) => `Pin ${moment}`,
   chooseToPin:
-    'A pin keeps a point in time restorable, regardless of retention. Choose the point in time on the Overview page.',
+    'A pin protects the backups of a point in time from automatic deletion. To create a pin, choose the point in time on the Overview page.',
   noPins: 'Nothing is pinned.',
   leaving: (fulls: number, oldest: string) =>
     fulls === 1
-      ? `Retention will delete the full snapshot from ${oldest}.`
-      : `Retention will delete ${fulls} full snapshots, the oldest from ${oldest}.`,
+      ? `The retention policy will delete the full snapshot from ${oldest}.`
+      : `The retention policy will delete ${fulls} full snapshots. The oldest of them is from ${oldest}.`,
   nothingLeaves: 'No full snapshot is due for deletion.',
 };
 

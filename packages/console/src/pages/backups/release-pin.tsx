@@ -14,7 +14,7 @@ const EN = {
     open: 'Acknowledge…',
     title: 'Acknowledge this deletion?',
     effect: (revision: string) =>
-      `This clears the alarm and releases the pin of revision ${revision}, the state before the deletion. After that, you can undelete the keys only until retention deletes the backups of that revision.`,
+      `This clears the alarm. It also releases the pin that protects revision ${revision}, the state before the deletion. You can then undelete the keys only until the retention policy deletes the backups of that revision.`,
     confirm: 'Acknowledge and release',
     done: 'Acknowledged',
   },
@@ -22,7 +22,7 @@ const EN = {
     open: 'Release…',
     title: 'Release this pin?',
     effect: (revision: string) =>
-      `Revision ${revision} stays restorable only until retention deletes its backups. If an alarm created this pin, the alarm is cleared.`,
+      `After you release the pin, revision ${revision} stays restorable only until the retention policy deletes its backups. If an alarm created this pin, the alarm is cleared.`,
     confirm: 'Release',
     done: 'Released',
   },

@@ -59,7 +59,7 @@ const EN = {
   asked: 'Started',
   settings: 'Settings',
   byFile: 'This cluster is registered in a clusters file.',
-  byOperator: 'This cluster was registered individually.',
+  byOperator: 'This cluster was registered individually, and not through a clusters file.',
   isSet: { file: 'clusters file', operator: 'registration' },
   isDefault: 'default',
   showDefaults: 'Show default values',

@@ -6,23 +6,24 @@ const EN = {
     well: 'All is well: etcd is running and backed up',
     warned: `Backed up, with ${count(warnings, 'warning')}`,
     'at-risk': 'This cluster needs attention',
-    unknown: 'It is not known whether this cluster is safe',
+    unknown: 'It is not known whether this cluster is healthy and backed up',
     asking: 'Checking this cluster…',
   }),
   notChecked: (questions: readonly string[]) => `etcd-ops could not yet check ${questions.join(', or ')}.`,
-  onlyBackups: 'No daemon reports to this console, so it is not known whether backups are still running.',
+  onlyBackups:
+    'This console is not connected to an etcd-ops daemon, so it is not known whether backups are still running.',
   backlog: {
     safe: {
       title: 'New changes are safe on the backup host',
-      note: 'etcd-ops still records each change, and keeps it on the disk of the backup host until it can be uploaded. Do not discard that disk, because a restore from the store contains only the uploaded changes.',
+      note: 'etcd-ops still records each change, and keeps it on the disk of the backup host until it can be uploaded. Do not discard that disk, because changes that are not yet uploaded cannot be restored from the backup store.',
     },
     unsafe: {
       title: 'New changes are not safe on the backup host',
-      note: 'The capture of changes from etcd is turned off, paused or lagging. Changes that were not captured exist only in etcd.',
+      note: 'etcd-ops is not keeping up with the changes in etcd, because recording them is turned off, paused or lagging. Changes that were not recorded exist only in etcd.',
     },
     unknown: {
       title: 'It is not known whether new changes are safe on the backup host',
-      note: 'The console has no recent report on whether changes are being captured.',
+      note: 'The console has no recent report on whether etcd-ops is recording the changes in etcd.',
     },
   },
   notKnown: 'Unknown',
@@ -57,8 +58,8 @@ const EN = {
     keys: {
       subject: 'Encryption',
       question: 'whether the backups can be decrypted',
-      yes: 'The configured keys match the backups',
-      no: 'The configured keys do not match the backups',
+      yes: 'The configured private keys match the backups',
+      no: 'The configured private keys do not match the backups',
     },
     records: {
       subject: 'New machine',

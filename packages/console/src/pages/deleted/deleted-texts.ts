@@ -19,14 +19,14 @@ const EN = {
   notRestorable: 'No backup from before the deletion',
   isRoutine: 'Routine',
   alarm: 'Alarm',
-  pinned: (until: string) => `The state before the deletion is pinned until ${until}.`,
+  pinned: (until: string) => `The state before the deletion is pinned (kept in the backups) until ${until}.`,
   none: 'No deletions were found in this time range.',
   upTo: (until: string) => `The list includes deletions up to the newest backup (${until}).`,
   more: (count: string) => `Show older deletions (${count})`,
   tooMany: (count: string) =>
     `${count} older deletions are not shown. To list them all, run \`etcd-ops deleted --limit 0\`.`,
   gap: (first: string, last: string) =>
-    `Deletions in revisions ${first} to ${last} are unknown, because no readable delta covers these revisions.`,
+    `Deletions in revisions ${first} to ${last} are unknown, because no readable incremental backup (delta) covers these revisions.`,
   deleted: (what: string, when: string) => `Deleted at ${when}: ${what}`,
   alarmUnread: 'A deletion raised an alarm. It is not known whether the deleted keys have been restored.',
   seeAll: 'All deletions',

@@ -43,7 +43,7 @@ const EN = {
   revokeWhy: (value: number) =>
     value === 0
       ? 'No keys are attached to this lease.'
-      : `This deletes ${count(value, 'key')}, and cannot be undone here.`,
+      : `This deletes ${count(value, 'key')}, and cannot be undone in this console.`,
   typeCount: (value: number) => `Type ${value} to confirm`,
   grant: 'Grant a lease',
   grantSeconds: 'Seconds',
@@ -65,7 +65,7 @@ const EN = {
   newRole: 'New role',
   name: 'Name',
   password: 'Password',
-  passwordHint: 'empty: certificate login only',
+  passwordHint: 'leave empty for certificate login',
   setPassword: 'Set password',
   giveRole: 'Grant a role',
   add: 'Add',

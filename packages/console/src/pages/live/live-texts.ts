@@ -70,23 +70,23 @@ const EN = {
   andMore: (value: number) => `and ${value.toLocaleString('en')} more`,
   canUndo: 'This can be undone with one click.',
   cannotUndo: 'The console cannot undo this deletion, because the keys are too many or too large.',
-  backupsHaveThem: 'You can restore them from the backups with `etcd-ops undelete`.',
+  backupsHaveThem: 'You can restore the deleted keys from the backups with `etcd-ops undelete`.',
   noBackups: 'This console has no access to backups.',
   ownedPrefix: 'The Kubernetes API server manages some of these keys. Delete the objects with kubectl.',
   typeCount: (value: number) => `Type ${value} to confirm`,
   deleteCount: (value: number) => `Delete ${count(value, 'key')}`,
   changedMeanwhile:
-    'One of these keys was written in the meantime. Nothing was deleted, and the keys were counted again.',
+    'Nothing was deleted, because another client wrote one of these keys after they were counted. Check the updated count, and confirm again.',
 
   versionAt: (revision: string) => `Revision ${revision}`,
   editVersion: 'Edit with this value',
   backToNow: 'Only the current value',
   begins: {
-    created: 'These are all versions since the key was created.',
+    created: 'The list has every version of the key since it was created.',
     compacted: 'etcd has compacted the older versions.',
     cut: 'Older versions are not shown.',
     unknown:
-      'The console could not check whether etcd has older versions. That check needs permission to watch all keys, and works only if etcd keeps few revisions.',
+      'The console could not check whether etcd has older versions of this key. That check needs permission to watch all keys, and is skipped if etcd holds too many uncompacted revisions.',
   },
   noHistory: 'etcd has no versions of this key.',
   otherTimeline:

@@ -3,7 +3,7 @@ import { textsHook } from '../base/preferences.ts';
 const EN = {
   tasksTitle: (running: number, failed: number) =>
     `${running === 0 ? 'No tasks' : running === 1 ? '1 task' : `${running} tasks`} running, ${failed === 0 ? 'none' : failed} failed`,
-  tasksWhy: 'The last task of each kind, for each cluster.',
+  tasksWhy: 'This page shows the most recent task of each kind for each cluster.',
   moreTasks: (count: number) =>
     `${count} older tasks are not shown here. You can find each of them on the page of its cluster.`,
   auditTitle: 'Audit log',

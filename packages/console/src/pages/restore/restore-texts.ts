@@ -11,7 +11,7 @@ const EN = {
   another: 'Choose another time on the timeline',
   what: 'What do you need?',
   all: (count: number) => (count === 1 ? 'The whole cluster, one member' : `The whole cluster, ${count} members`),
-  allWhy: 'A new data directory for each member. Together they start as one cluster.',
+  allWhy: 'Writes a new data directory for each member. The members start from these directories as one cluster.',
   hosts: 'Each member on its own host',
   hostsWhy:
     'The restorer service on each host writes the data directory of that member. All members start with the same data.',
@@ -23,22 +23,22 @@ const EN = {
   hostsAfter:
     'When all members are restored, stop the old members, and start etcd on each host from its new directory. If the restore of a member fails, fix the cause and retry only that member on this page. That member will get the same data as the others.',
   one: 'One data directory',
-  oneWhy: 'To inspect the data, or for a single-member cluster.',
+  oneWhy: 'Choose this to inspect the data, or to restore a single-member cluster.',
   file: 'A snapshot file',
-  fileWhy: 'To restore with etcdutl, k3s, RKE2, Talos or OpenShift. A restorer service writes the file.',
+  fileWhy: 'Choose this to restore with etcdutl, k3s, RKE2, Talos or OpenShift. A restorer service writes the file.',
   fileHereWhy:
-    'To restore with etcdutl, k3s, RKE2, Talos or OpenShift. This console writes the file for you to download.',
+    'Choose this to restore with etcdutl, k3s, RKE2, Talos or OpenShift. This console writes the file for you to download.',
   writeFile: 'Write the snapshot file',
   writingFile: 'Writing the snapshot file',
   fileHas: 'The file contains all values, including Secrets.',
   fileReady: 'The file is complete.',
   fileReadyWhy: 'The download has started. The server keeps the file for an hour.',
-  fileGone: 'The file has expired. The server keeps it for only an hour.',
+  fileGone: 'The file has expired. The server keeps a snapshot file for only an hour.',
   download: (name: string, bytes: string) => `Download ${name}, ${bytes}`,
   fileOf: (bytes: string) => `1 file of about ${bytes}`,
   dirs: 'Data directories',
   dirsWhy:
-    'For the whole cluster or one member. You get a command that writes the data directories on the machine where you run it.',
+    'Choose this to restore the whole cluster or one member. You get a command that writes the data directories on the machine where you run it.',
   dirOf: (bytes: string) => `${bytes} for each member`,
   members: 'Members (etcd --initial-cluster)',
   membersWrong: 'Write each member as name=https://address:2380, with commas between them.',
@@ -48,7 +48,7 @@ const EN = {
   peer: 'Peer address',
   directory: 'New data directory',
   root: 'Parent directory on the restorer',
-  rootWhy: 'The path must be inside a directory that the restorer may write to (ETCD_OPS_RESTORE_ROOTS).',
+  rootWhy: 'The path must be inside a directory that the restorer service may write to (ETCD_OPS_RESTORE_ROOTS).',
   who: 'Who watches this cluster?',
   watched: 'Kubernetes, or other clients that remember revisions',
   watchedWhy:
@@ -72,17 +72,17 @@ const EN = {
   begin: (count: number) => (count === 1 ? 'Restore one member' : `Restore ${count} members`),
   after: 'After the restore, stop the old members, move each directory to its host, and start etcd from it.',
   newCluster:
-    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. The first backup of the restored cluster reports the new ID. It also pins the final state of the old cluster, which protects that state from automatic deletion. Release that pin once the restored cluster works.',
+    'The restored cluster gets a new token and cluster ID, so that old members cannot join it. When etcd-ops first backs up the restored cluster, it reports that the ID has changed. It also pins the final state of the old cluster, which protects that state from automatic deletion. Release that pin once the restored cluster works.',
   anotherRestore: 'Plan another restore',
   command: 'Equivalent command',
   phases: {
-    waiting: 'Waiting for a restorer',
+    waiting: 'Waiting for the restorer service',
     running: 'Running',
     retrying: 'Retrying',
     unknown: 'No record of this restore',
   } as Record<string, string>,
   waitsFor: {
-    store: 'Waiting for the store to respond',
+    store: 'Waiting for the backup store to respond',
     slot: 'Waiting for another restore to finish',
     memory: 'Waiting for other restores to free memory',
     disk: 'Waiting for disk space that other restores are using',
@@ -91,7 +91,7 @@ const EN = {
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from the new directories.',
   goesOn: 'The restore continues if you close this page.',
   survivors: (members: readonly string[]) =>
-    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Use the command above instead of a restore if you can. The surviving members may have writes that are missing from the backups, and that command keeps those writes.`,
+    `Only ${members.join(', ')} still ${members.length === 1 ? 'responds' : 'respond'}. Use the command above instead of a restore if you can. The surviving members may have writes that are missing from the backups. The command above keeps those writes, but a restore loses them.`,
   stillRuns: (members: readonly string[]) =>
     `The cluster is still running (${members.join(', ')}). A restore creates a second cluster, which has none of the writes after the chosen point in time. If keys were only deleted, undelete them in the running cluster instead.`,
   start: (member: string) => `Start ${member}`,

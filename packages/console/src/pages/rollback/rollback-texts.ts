@@ -6,7 +6,8 @@ const keys = (value: number): string => `${value.toLocaleString('en')} ${value =
 
 const EN = {
   open: 'Roll back instead',
-  openWhy: 'A rollback also reverts changed keys, and deletes keys that were created later.',
+  openWhy:
+    'Unlike an undelete, a rollback also reverts changed keys, and deletes keys that were created after the chosen point in time.',
   openFolder: 'Roll back',
   title: (what: string) => `Roll back ${what}`,
   to: (then: string) => `Returns these keys in the running cluster to their state at ${then}.`,
@@ -35,11 +36,12 @@ const EN = {
   keep: 'Keep these instead',
   keepNone: 'Plan their deletion again',
   unpinnable:
-    'These backups do not receive the changes of the running cluster. The current state therefore cannot be pinned (kept in the backups) before the rollback. To roll back anyway, run the command with --no-pin.',
+    'The running cluster is not currently being backed up to this backup store. The current state therefore cannot be pinned (kept in the backups) before the rollback. To roll back anyway, run the command with --no-pin.',
   typeName: (cluster: string, value: number) => `Type ${cluster} to change ${keys(value)}`,
   button: (value: number) => `Roll back ${keys(value)}`,
   how: 'The current state is first pinned (protected from deletion in the backups), so you can undo the rollback. A key that another client changes in the meantime is skipped.',
-  pinning: 'Pinning the current state. This step may have to wait for the next backup.',
+  pinning:
+    'Pinning the current state (keeping it in the backups), so that you can undo the rollback. This step may have to wait for the next backup.',
   done: (value: number) => `${keys(value)} rolled back`,
   remaining: (value: number) => `Kubernetes has not removed ${keys(value)} yet, because finalizers are pending:`,
   undo: 'Undo this rollback',

@@ -53,7 +53,7 @@ export function useWriting<Order extends object>(
       const lines = askLines<UndeleteLine>(momentPath(cluster, at!, route), request);
       for await (const line of lines) setWriteState((last = line));
       if (last?.state === 'failed') throw new ApiProblem(last.problem);
-      if (last?.state !== 'done') throw new TypeError('The answer ended before the work did');
+      if (last?.state !== 'done') throw new TypeError('The response of the server ended before the keys were written');
       void queries.invalidateQueries({ queryKey: ['plan', cluster] });
     } catch (failure) {
       setWriteState(undefined);

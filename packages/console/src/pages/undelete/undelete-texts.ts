@@ -13,7 +13,7 @@ const EN = {
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
   how: 'A key is written only if it has not changed since this preview was made.',
-  undo: 'The current values stay in the backups, so you can undelete them later on this page.',
+  undo: 'The current values stay in the backups, so you can bring them back later on this page.',
   writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keys(all)} written`,
   goesOn: 'Writing continues if you close this page.',
   done: (value: number) => (value === 1 ? '1 key is back' : `${keys(value)} are back`),
@@ -30,7 +30,8 @@ const EN = {
     lease: 'its lease expired or was revoked',
     deleted: 'deleted by another client',
   } as Record<string, string>,
-  missing: (value: number) => `${keys(value)} ${value === 1 ? 'was' : 'were'} not restored. Compare again to see why.`,
+  missing: (value: number) =>
+    `${keys(value)} ${value === 1 ? 'was' : 'were'} not restored. Click “Compare again” to see why.`,
   see: 'See them now',
   compareAgain: 'Compare again',
   terminating: (names: readonly string[]) =>
@@ -38,10 +39,11 @@ const EN = {
       ? `The namespace ${names[0]} is still being deleted. Wait until it is gone, or Kubernetes will delete these keys again.`
       : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone, or Kubernetes will delete these keys again.`,
   skipped: (names: readonly string[]) =>
-    `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Compare again when they are gone.`,
-  holder: (name: string, finalizers: string) => `${name} blocks the deletion with the finalizer ${finalizers}.`,
+    `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Try again after they have been deleted.`,
+  holder: (name: string, finalizers: string) =>
+    `${name} blocks the deletion of its namespace with the finalizer ${finalizers}.`,
   missingReferences: (names: readonly string[]) =>
-    `The restored objects refer to other objects that are missing, and will not work until you undelete or create the following: ${names.join(', ')}.`,
+    `The restored objects refer to other objects that are missing. The restored objects will not work until you undelete or create the following: ${names.join(', ')}.`,
   changedSince: 'Changed since, and not overwritten',
   lostByOverwriting: 'What will be overwritten',
   andMore: (value: number) => `And ${keys(value)} more. The Keys page shows all differences.`,
@@ -49,7 +51,7 @@ const EN = {
   sameCommand: 'Equivalent command',
   commandOverNats:
     'Run the command as the NATS user operator-ops. It compares the backup with the running cluster again, shows its plan, and asks for confirmation. The restorer services then write the keys.',
-  lost: 'The connection was lost. Compare again to see what was written.',
+  lost: 'The connection was lost. Click “Compare again” to see which keys were written.',
 };
 export type UndeleteTexts = typeof EN;
 

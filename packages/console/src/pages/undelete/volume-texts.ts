@@ -7,11 +7,11 @@ const EN = {
   pick: ({ en }: LocalizedText) => en,
   endangered: (names: string) => `Kubernetes is about to delete these volumes with their data: ${names}.`,
   keep: (count: number): string => (count === 1 ? 'Keep the volume now' : 'Keep the volumes now'),
-  how: 'The reclaim policy Retain keeps a volume until its claim is restored. To set the policy yourself, run:',
+  how: 'With the reclaim policy Retain, Kubernetes does not delete a volume, so you have time to restore its claim. To set the policy yourself, run:',
   kept: (names: string) =>
     `These volumes are kept with the policy Retain, which prevents their deletion. The undelete will bind them to their claims again: ${names}.`,
   pending: (names: string) =>
-    `The deletion of ${names} is still pending. To cancel it, run the undelete command on this page with \`--cancel-deletion\`.`,
+    `The deletion of ${names} is still pending. To cancel the deletion, run the undelete command that is shown on this page, and add \`--cancel-deletion\`.`,
 };
 
 const ZH: typeof EN = {

@@ -27,8 +27,8 @@ const EN = {
   before: 'Before',
   more: (value: number) =>
     value === 1 ? '1 smaller item is not shown.' : `${value.toLocaleString('en')} smaller items are not shown.`,
-  nothing: 'There are no keys here.',
-  nothingChanged: 'No size has changed here.',
+  nothing: 'There are no keys under this prefix.',
+  nothingChanged: 'No key under this prefix has changed in size.',
   changeMap: 'Each area shows a change in size. Hatched parts became smaller.',
 };
 export type UsageTexts = typeof EN;
