@@ -39,7 +39,7 @@ export class CaptureMeter {
     const timer = new ResponseTimer(() => {
       reject(
         new Error(
-          `Revision ${revision} was not captured within ${stretched(CAPTURE_TIMEOUT_MS)} ms; captured: ${this.capturedRevision}`,
+          `Revision ${revision} was not captured within ${stretched(CAPTURE_TIMEOUT_MS)} ms. The newest captured revision is ${this.capturedRevision}`,
         ),
       );
     }, CAPTURE_TIMEOUT_MS);

@@ -52,13 +52,13 @@ export async function proveFork(scene: {
   const before = await timelineObjects(stage, 1);
   const head = await narrator.step(
     {
-      en: 'Write to the earlier state until it is past the last captured revision',
-      zh: '向较早的状态继续写入，直到超过最后备份的 revision',
+      en: 'Write to the restored etcd until its revision is past the newest backup',
+      zh: '向恢复出的 etcd 写入，直到其 revision 超过最新的备份',
     },
     () => writeBeyond(stage, dataDir, captured),
   );
   const returned = await narrator.step(
-    { en: 'Replace the lost cluster with this etcd', zh: '用该 etcd 替换丢失的集群' },
+    { en: 'Replace the lost cluster with the restored etcd', zh: '用恢复出的 etcd 替换丢失的集群' },
     () => stage.startAtHome(dataDir),
   );
   const daemon = await narrator.step({ en: 'Restart the services', zh: '再次启动各服务' }, () => stage.startDaemon());
@@ -72,15 +72,18 @@ export async function proveFork(scene: {
   meter.stop();
   const differences: string[] = [];
   if (!timelines.includes(2)) {
-    differences.push(`the diverged history at revision ${captured} was not detected: there is no second timeline`);
+    differences.push(
+      `The history of the replacement cluster differs from the backups, which end at revision ${captured}. etcd-ops did not detect this, and did not start a second backup history (timeline).`,
+    );
   }
   const after = await timelineObjects(stage, 1);
-  if (before.join() !== after.join()) differences.push('objects of the first timeline were changed');
+  if (before.join() !== after.join())
+    differences.push('The backup files of the lost cluster were changed after the cluster was replaced.');
   if (differences.length === 0) {
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     differences.push(
       ...(await narrator.step(
-        { en: 'Restore the newest state of the new timeline', zh: '恢复新时间线的最新状态' },
+        { en: 'Restore the newest backup of the replacement cluster', zh: '恢复替换后集群的最新备份' },
         () => compareHead(stage, operator, returned, head),
       )),
     );
@@ -147,7 +150,9 @@ async function compareHead(stage: Stage, operator: Operator, returned: RunningEt
   const restored = await hashKV(file, { revision: head, compactRevision: live.compactRevision });
   return restored.hash === live.hash
     ? []
-    : [`HashKV at revision ${head}: ${live.hash} in the original cluster, ${restored.hash} in the restored file`];
+    : [
+        `The hash (HashKV) at revision ${head} is ${live.hash} in the running cluster, but ${restored.hash} in the restored database file.`,
+      ];
 }
 
 async function timelineObjects(stage: Stage, timeline: number): Promise<string[]> {

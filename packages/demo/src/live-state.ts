@@ -83,12 +83,12 @@ export function compareStates(live: LiveState, restored: LiveState): Comparison 
   const differences: string[] = [];
   const expectEqual = (what: string, expected: number, found: number): void => {
     if (expected !== found) {
-      differences.push(`${what}: ${expected} in the original cluster, ${found} in the restored one`);
+      differences.push(`The ${what} is ${expected} in the original cluster, but ${found} in the restored cluster.`);
     }
   };
   expectEqual('revision', live.revision, restored.revision);
   expectEqual('compact revision', live.compactRevision, restored.compactRevision);
-  expectEqual('HashKV', live.hash, restored.hash);
+  expectEqual('hash (HashKV)', live.hash, restored.hash);
   expectEqual('number of keys', live.keys.size, restored.keys.size);
   differences.push(...compareKeys(live.keys, restored.keys));
   const leases = compareLeases(live.leases, restored.leases);
@@ -100,10 +100,14 @@ function compareKeys(live: LiveState['keys'], restored: LiveState['keys']): stri
   const differences: string[] = [];
   for (const [key, facts] of live) {
     const found = restored.get(key);
-    if (found !== facts) differences.push(`key ${printable(key)}: expected ${facts}, found ${found ?? 'nothing'}`);
+    if (found !== facts)
+      differences.push(
+        `The key ${printable(key)} differs in the restored cluster. Expected ${facts}, but found ${found ?? 'nothing'}.`,
+      );
   }
   for (const key of restored.keys()) {
-    if (!live.has(key)) differences.push(`key ${printable(key)} should not be there`);
+    if (!live.has(key))
+      differences.push(`The restored cluster has the key ${printable(key)}, which the original cluster did not have.`);
   }
   return shorten(differences);
 }
@@ -118,20 +122,28 @@ function compareLeases(
     const found = restored.get(id);
     if (found?.ttlSeconds !== lease.ttlSeconds || found.keys !== lease.keys) {
       const words = found === undefined ? 'nothing' : `TTL ${found.ttlSeconds} s with ${found.keys} keys`;
-      differences.push(`lease ${id}: expected TTL ${lease.ttlSeconds} s with ${lease.keys} keys, found ${words}`);
+      differences.push(
+        `The lease ${id} differs in the restored cluster. Expected TTL ${lease.ttlSeconds} s with ${lease.keys} keys, but found ${words}.`,
+      );
     }
   }
   for (const [id, lease] of restored) {
     if (live.has(id)) continue;
     if (lease.keys === 0) ended++;
-    else differences.push(`lease ${id} with ${lease.keys} keys should not be there`);
+    else
+      differences.push(
+        `The restored cluster has the lease ${id} with ${lease.keys} keys, which the original cluster did not have.`,
+      );
   }
   return { differences: shorten(differences), ended };
 }
 
 function shorten(differences: string[]): string[] {
   if (differences.length <= DIFFERENCES_MAX) return differences;
-  return [...differences.slice(0, DIFFERENCES_MAX), `... and ${differences.length - DIFFERENCES_MAX} more`];
+  return [
+    ...differences.slice(0, DIFFERENCES_MAX),
+    `Further differences that are not shown: ${differences.length - DIFFERENCES_MAX}.`,
+  ];
 }
 
 function printable(hex: string): string {

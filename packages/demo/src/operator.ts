@@ -50,7 +50,7 @@ export class Operator {
     };
     if (await pollUntil(areKnown, POLLING)) return;
     throw new EtcdOpsError('ETCD_TIMEOUT', {
-      message: `The TTLs of ${ttlsAsked ?? 'all'} leases were not known within ${TASK_TIMEOUT_MS} ms`,
+      message: `etcd-ops could not read the TTLs of ${ttlsAsked ?? 'all'} leases from etcd within ${TASK_TIMEOUT_MS} ms`,
     });
   }
 
@@ -67,7 +67,7 @@ export class Operator {
     };
     if (await pollUntil(flush, POLLING)) return;
     throw new EtcdOpsError('BUS_FAILED', {
-      message: `Revision ${revision} was not in a delta within ${TASK_TIMEOUT_MS} ms`,
+      message: `Revision ${revision} was not uploaded to the backup store within ${TASK_TIMEOUT_MS} ms`,
     });
   }
 
@@ -104,7 +104,7 @@ export class Operator {
         const left = deadline - performance.now();
         if (left <= 0) {
           throw new EtcdOpsError('BUS_FAILED', {
-            message: `The ${kind} task ${id} was not done within ${TASK_TIMEOUT_MS} ms`,
+            message: `The ${kind} task ${id} did not finish within ${TASK_TIMEOUT_MS} ms`,
           });
         }
         await withTimeout(new Promise<void>((resolve) => (wake = resolve)), left);

@@ -104,7 +104,7 @@ function describeRestore({ equal, revision, keys, leases, endedLeases, restoreMs
     endedLeases === 0
       ? { en: '', zh: '' }
       : {
-          en: ` (${endedLeases} of them had expired; they have no keys and expire again)`,
+          en: ` (including ${endedLeases} expired leases, which were restored without keys and will expire again)`,
           zh: `（其中 ${endedLeases} 个已过期：没有 key，会再次过期）`,
         };
   return {

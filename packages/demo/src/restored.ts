@@ -83,9 +83,11 @@ async function tryWrite({ client }: RunningEtcd): Promise<string | undefined> {
   try {
     await client.kv.put({ key, value });
     const { kvs } = await client.kv.range({ key });
-    return kvs[0]?.value.equals(value) === true ? undefined : 'the first write could not be read back';
+    return kvs[0]?.value.equals(value) === true
+      ? undefined
+      : 'A test key was written to the restored cluster, but could not be read back.';
   } catch (error) {
-    return `the first write was refused: ${describeError(error)}`;
+    return `The restored cluster refused to write a test key: ${describeError(error)}`;
   }
 }
 
@@ -100,7 +102,9 @@ async function askTheSame(
       restored,
       comparison: {
         equal: false,
-        differences: [`revision: ${live.revision} in the original cluster, ${revision} in the restored one`],
+        differences: [
+          `The revision is ${live.revision} in the original cluster, but ${revision} in the restored cluster.`,
+        ],
         endedLeases: 0,
       },
     };

@@ -53,7 +53,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
     narrator.chapter({
-      en: 'All processes are stopped, and their files are deleted.',
+      en: 'The demo has stopped all its processes, and deleted its files.',
       zh: '所有进程均已停止，文件已删除。',
     });
   } catch (thrown) {
@@ -61,10 +61,11 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     const isFailure = !isEtcdOpsError(error, 'CANCELLED');
     if (isFailure && options.keep === true) {
       const kept = stage.retain();
-      narrator.line({ en: `    the files of the demo stay in ${kept}`, zh: `    演示的文件保留在 ${kept}` });
+      narrator.line({ en: `    The files of the demo are kept in ${kept}`, zh: `    演示的文件保留在 ${kept}` });
     }
     const log = isFailure ? await stage.saveLog() : undefined;
-    if (log !== undefined) narrator.line({ en: `    the log of the services: ${log}`, zh: `    各服务的日志：${log}` });
+    if (log !== undefined)
+      narrator.line({ en: `    The log of the etcd-ops services is in ${log}`, zh: `    各服务的日志：${log}` });
     throw error;
   } finally {
     interrupt.forget();
@@ -76,7 +77,7 @@ function interruption(): { happened: Promise<never>; forget(): void } {
   const { promise: happened, reject } = Promise.withResolvers<never>();
   happened.catch(() => {});
   const onSignal = (signal: NodeJS.Signals): void =>
-    reject(new EtcdOpsError('CANCELLED', { message: `The demo was ended by ${signal}` }));
+    reject(new EtcdOpsError('CANCELLED', { message: `The demo was stopped by the signal ${signal}` }));
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
   return { happened, forget: () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal) };
 }
@@ -97,7 +98,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
   narrator.chapter({ en: 'Disaster', zh: '事故' });
   await loseTheCluster(narrator, stage, live, meter, testimony);
   await narrator.step(
-    { en: 'Upload the captured events as a last delta', zh: '将已捕获的事件上传为最后一个增量备份' },
+    { en: 'Upload the remaining captured changes as a delta', zh: '将剩余的已捕获变更上传为一个增量备份' },
     () => operator.storeUpTo(1, testimony.newest.revision),
   );
 
@@ -255,7 +256,7 @@ async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load)
   }
   await load.run({ requests: REQUESTS_AFTER, newLeases: false });
   const newest = await narrator.step(
-    { en: 'Write more data, and record the state again', zh: '继续写入数据，再次记录状态' },
+    { en: 'Write more data, and record the state of the cluster again', zh: '继续写入数据，再次记录状态' },
     () => readLiveState(live.client, live.member, load.totals.revision),
     (state) => ({
       en: `${formatCount(state.keys.size)} keys, HashKV ${state.hash}`,
@@ -272,7 +273,7 @@ async function loseTheCluster(
   meter: CaptureMeter,
   { newest }: RecordedStates,
 ): Promise<void> {
-  await narrator.step({ en: 'Wait until the last events are captured', zh: '等待最后的事件被捕获' }, () =>
+  await narrator.step({ en: 'Wait until the newest changes are captured', zh: '等待最新的变更被捕获' }, () =>
     meter.reached(newest.revision),
   );
   await narrator.step(
@@ -287,7 +288,7 @@ async function loseTheCluster(
 
 function unequal(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError {
   const differences = results.flatMap((result) =>
-    result.differences.map((difference) => `${result.title.en}: ${difference}`),
+    result.differences.map((difference) => `The check of ${result.title.en} failed. ${difference}`),
   );
   return new EtcdOpsError('PROOF_FAILED', {
     message: `The restored state differs from that of the original cluster:\n  ${differences.join('\n  ')}`,

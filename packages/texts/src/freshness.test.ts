@@ -15,7 +15,7 @@ test('the line has the end of the backups, and the age of the last response of e
 test('the line of a copy says when it was made, and what is unknown', () => {
   const line = describeFreshness({ backupsEnd: { revision: 41, at: null }, etcdLastSeen: null, copiedAt: at });
   expect(line.en).toBe(
-    'The backups end at revision 41 (time unknown); it is unknown when etcd was last seen; this copy was made at 2026-11-20 06:00:00Z',
+    'The backups end at revision 41 (time unknown); it is unknown when etcd was last seen; this copy of the backups was made at 2026-11-20 06:00:00Z',
   );
   expect(line.zh).toMatch(/时间未知.*时间未知.*复制于 2026-11-20 06:00:00Z/);
 });

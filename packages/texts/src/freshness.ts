@@ -29,7 +29,7 @@ export function describeFreshness({ backupsEnd, etcdLastSeen, copiedAt }: Freshn
   }
   if (copiedAt !== undefined) {
     const { en, zh } = describeTime(copiedAt, nowMs);
-    parts.push({ en: `this copy was made at ${en}`, zh: `该副本复制于 ${zh}` });
+    parts.push({ en: `this copy of the backups was made at ${en}`, zh: `该副本复制于 ${zh}` });
   }
   return { en: parts.map(({ en }) => en).join('; '), zh: parts.map(({ zh }) => zh).join('；') };
 }

@@ -85,7 +85,7 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   demo.child.kill('SIGINT');
   const { exitCode, stdout, stderr } = await demo.result;
   expect(exitCode, stderr).toBe(0);
-  expect(stdout).toContain('All processes are stopped, and their files are deleted.');
+  expect(stdout).toContain('The demo has stopped all its processes, and deleted its files.');
   expect(demoDirectories()).toEqual([]);
 });
 

@@ -62,7 +62,9 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   expect(strict.stderr).not.toContain('also copied');
   expect(strict.exitCode).toBe(6);
   writeFileSync(configOf(host), saved);
-  expect(await succeed(host, 'restore', '--plan', '--destination', 'offsite-copy')).toContain('this copy was made at');
+  expect(await succeed(host, 'restore', '--plan', '--destination', 'offsite-copy')).toContain(
+    'this copy of the backups was made at',
+  );
   expect(await succeed(host, 'restore', '--plan')).toMatch(/etcd was last seen at .*, at revision 3$/m);
 
   // A changed record redirects neither a further host nor a reader.

@@ -150,7 +150,9 @@ describe('a folder whose literal name an earlier version used', () => {
       const now = join(dir.path, 'elsewhere');
       expect(oldBucket(written, now, dir.path)).toBeUndefined();
       repository(join(dir.path, written));
-      expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(`Use these backups with --bucket ./${written}.`);
+      expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(
+        `To keep using the existing backups, pass --bucket ./${written}.`,
+      );
     }
   });
 

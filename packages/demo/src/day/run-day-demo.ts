@@ -32,7 +32,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
     (revision) => ({ en: `${formatCount(revision)} revisions`, zh: `${formatCount(revision)} 个 revision` }),
   );
   const daemon = await narrator.step(
-    { en: 'Start a daemon that continues these backups', zh: '启动守护进程，接续这些备份' },
+    { en: 'Start a daemon that keeps backing up this etcd', zh: '启动守护进程，接续这些备份' },
     () => stage.startDaemon(),
   );
   const operator = new Operator(daemon.bus, DEMO_CLUSTER);
@@ -46,7 +46,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
     await operator.storeUpTo(TIMELINE, await deleteShop(live.client));
   });
   narrator.chapter({
-    en: 'The daemon has raised an alarm. Open the link, and undelete the namespace. Press Ctrl+C to stop the demo and delete its files.',
+    en: 'The daemon has raised an alarm about the deleted namespace shop. Open the link to the web console, and undelete the namespace. Press Ctrl+C to stop the demo and delete its files.',
     zh: '守护进程已发出告警。请打开链接，找回该命名空间。按 Ctrl+C 停止并清理。',
   });
   await Promise.race([serve(daemon, stage), daemon.ended]);

@@ -39,7 +39,7 @@ export function oldBucket(written: string, now: string | undefined, directory = 
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {
-      en: `${shown(written)} no longer means the folder ${visibleShellWord(old)}, but that folder contains backups`,
+      en: `${shown(written)} no longer means the folder ${visibleShellWord(old)}, as it did in earlier versions of etcd-ops, but that folder contains backups`,
       zh: `${shown(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
     },
     remedy: remedyForOldBucket(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
@@ -68,12 +68,12 @@ function remedyForOldBucket(old: string, flag: string | undefined): LocalizedTex
   const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
     return {
-      en: `Rename the folder to a name without special characters, and use the new name: ${aside}.`,
+      en: `Give the backup folder a name without special characters, and pass the new name to --bucket. To rename the folder, run: ${aside}.`,
       zh: `请将该目录改为普通名称后使用：${aside}。`,
     };
   }
   return {
-    en: `Use these backups with ${flag}. To start new backups in the location that you specified instead, rename the existing folder first: ${aside}.`,
+    en: `To keep using the existing backups, pass ${flag}. To start new backups in the location that you specified, rename the existing folder first: ${aside}.`,
     zh: `请用 ${flag} 使用这些备份。若要在新位置重新开始，请先改名：${aside}。`,
   };
 }

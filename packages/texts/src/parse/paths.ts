@@ -22,7 +22,7 @@ export function parsePath(text: string): string {
   const unexpanded = UNEXPANDED.exec(path)?.[0];
   if (unexpanded === undefined || existsSync(path)) return path;
   throw new ValueError({
-    en: `${unexpanded} is not expanded here; write the full path, or ./${path} for a folder with exactly that name.`,
+    en: `${unexpanded} is not expanded by etcd-ops. Write the full path. If you mean a folder with exactly that name, write ./${path}.`,
     zh: `此处不会展开 ${unexpanded}；请写出完整路径；若目录名确实如此，请写 ./${path}。`,
   });
 }

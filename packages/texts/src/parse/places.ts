@@ -114,7 +114,7 @@ export function describeMistakenFolder(
     ? { en: `Write ${mistakenFor} as the bucket`, zh: `请把 bucket 写成 ${mistakenFor}` }
     : OTHER_HOST.test(mistakenFor) || MAYBE_OTHER_HOST.test(mistakenFor)
       ? {
-          en: 'Mount the folder of the other host and give the mount point',
+          en: 'Mount the remote folder on this host, and use the mount point as the bucket',
           zh: '请挂载另一台主机上的目录并给出挂载点',
         }
       : { en: 'Write the bucket with its scheme, as in s3://name', zh: '请写出 bucket 的协议头，如 s3://name' };
@@ -123,7 +123,7 @@ export function describeMistakenFolder(
     zh: `备份位于本机目录 ${folder}，而不是 ${mistakenFor}，因此不在异地。`,
   };
   const remedy = {
-    en: `${correct.en}; \`etcd-ops copy\` copies the existing backups to that location. If you do mean the local folder, give its absolute path.`,
+    en: `${correct.en}. To copy the existing backups to the corrected location, run \`etcd-ops copy\`. If you do mean the local folder, give its absolute path.`,
     zh: `${correct.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
   };
   return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
@@ -178,7 +178,7 @@ function bucketOf(provider: RemoteProviderName, path: string): Place {
 
 function holdsCredentials(): ValueError {
   const explanation = {
-    en: 'A location must not contain a query (?...), fragment or credentials; write only the bucket and a folder. Pass a SAS token in AZURE_STORAGE_SAS_TOKEN, and access keys in the environment variables of the cloud or in a credentials file.',
+    en: 'A location must not contain a query (?...), fragment or credentials; write only the bucket and a folder. Pass a SAS token in AZURE_STORAGE_SAS_TOKEN. Pass access keys in the environment variables of your cloud provider, or in a credentials file.',
     zh: '存储位置不能包含查询参数（?...）、片段或凭证：请只写 bucket 与目录。SAS 令牌请通过 AZURE_STORAGE_SAS_TOKEN 给出，密钥请通过该云的环境变量或凭证文件给出。',
   };
   return new ValueError(explanation, { isSecret: true });
@@ -208,7 +208,7 @@ function notABucket(address: string, folder?: string): ValueError {
 function otherHost(text: string): ValueError {
   const local = forFolder(text);
   return new ValueError({
-    en: `This is a folder on another host; mount it, and give the mount point.${local.en}`,
+    en: `This is a folder on another host. Mount the folder on this host, and use the mount point as the location.${local.en}`,
     zh: `这是另一台主机上的目录；请先挂载，再给出挂载点。${local.zh}`,
   });
 }
@@ -218,7 +218,7 @@ function unreachable(scheme: string, text: string): ValueError {
   const local = forFolder(text);
   if (/^(?:r2|b2|minio|cos|obs)$/.test(scheme)) {
     return new ValueError({
-      en: `${scheme}:// is S3-compatible: write s3://BUCKET, and give its address with --store-endpoint.${local.en}`,
+      en: `${scheme}:// is S3-compatible: write s3://BUCKET, and give the address of the storage server with --store-endpoint.${local.en}`,
       zh: `${scheme}:// 兼容 S3：请写成 s3://BUCKET，并用 --store-endpoint 给出其地址。${local.zh}`,
     });
   }
@@ -234,7 +234,7 @@ function forFolder(text: string): LocalizedText {
 
 function contradiction(text: string, named: StoreProvider, provider: StoreProvider): ValueError {
   return new ValueError({
-    en: `${text} is a location of the provider ${named}, but the provider is set to ${provider}; correct one of them.`,
+    en: `${text} is a location of the provider ${named}, but the provider is set to ${provider}. Correct either the location or the provider setting.`,
     zh: `${text} 属于提供商 ${named}，而提供商设为 ${provider}；请更正其中之一。`,
   });
 }

@@ -94,8 +94,8 @@ test('paths', () => {
   expect(parsePath('${HOME}/backups')).toBe(`${homedir()}/backups`);
   expect(parsePath('file:///var/my%20backups')).toBe('/var/my backups');
   for (const path of ['./~/backups', 'a~b', '/x/$y', '-', './s3:/b']) expect(parsePath(path)).toBe(path);
-  expect(() => parsePath('$BACKUPS/etcd')).toThrow(/\$BACKUPS is not expanded here/);
-  expect(() => parsePath('~no-such-user/x')).toThrow(/is not expanded here/);
+  expect(() => parsePath('$BACKUPS/etcd')).toThrow(/\$BACKUPS is not expanded by etcd-ops/);
+  expect(() => parsePath('~no-such-user/x')).toThrow(/is not expanded by etcd-ops/);
   expect(() => parsePath('s3://b/p')).toThrow(/not a URL/);
   expect(() => parsePath('file://host/x')).toThrow(/must name a path on this host/);
   expect(() => parsePath('a\nb')).toThrow(/control character U\+000A/);

@@ -11,7 +11,10 @@ export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): Loc
   const { windowMs, deltaRetention } = retentionPolicyOf(settings);
   const [name, window] = [policyNameOf(settings), describeDuration(windowMs)];
   const rules = [
-    name === 'Exponential' && { en: 'full snapshots thinned out exponentially', zh: '按指数规则稀疏保留全量备份' },
+    name === 'Exponential' && {
+      en: 'full snapshots thinned out exponentially with age',
+      zh: '按指数规则稀疏保留全量备份',
+    },
     ...Object.entries(describeSettings(settings)).map(([rule, value]) => describeKeepRule(rule, value)),
     deltaRetention === 'with-base' && { en: 'every revision since then', zh: '此后的每个 revision' },
     windowMs > 0 && { en: `every revision of the last ${window}`, zh: `最近 ${window} 内的每个 revision` },
@@ -34,7 +37,7 @@ export function describePolicy(settings: PolicySettings): string {
   const deltas =
     deltaRetention === 'with-base'
       ? {
-          en: 'Deltas are kept as long as they can be applied to a full snapshot that is kept',
+          en: 'A delta (incremental backup) is kept as long as it can be applied to one of the retained full snapshots',
           zh: '只要保留的全量备份还用得到，增量备份就会保留',
         }
       : hasWindow

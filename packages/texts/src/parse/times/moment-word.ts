@@ -65,7 +65,7 @@ export function parsePinName(typed: string): string {
   const name = typed.normalize('NFKC').trim();
   if (!isName(name)) {
     throw new ValueError({
-      en: `A name begins with a letter, and has up to ${PIN_NAME_LENGTH_MAX} letters, digits, dots, dashes and underscores, such as before-3.6.`,
+      en: `A name begins with a letter, and has up to ${PIN_NAME_LENGTH_MAX} letters, digits, dots, dashes and underscores. An example is before-3.6.`,
       zh: `名称以字母或汉字开头，最多 ${PIN_NAME_LENGTH_MAX} 个字母、汉字、数字、点、横线或下划线，如 before-3.6。`,
     });
   }

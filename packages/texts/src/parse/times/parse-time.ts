@@ -69,7 +69,7 @@ function parseUnix(text: string): number | undefined {
   if (seconds === undefined) return undefined;
   if (/^20[2-9]\d(?:0[1-9]|1[0-2])[0-3]\d[0-2]\d$/.test(text)) {
     throw new TimeError({
-      en: `${text} is ambiguous: it can be a date with an hour, or Unix seconds. Write the date with hyphens, or @${text}.`,
+      en: `${text} is ambiguous: it can be a date with an hour, or Unix seconds. For a date, use hyphens. For Unix seconds, write @${text}.`,
       zh: `${text} 有歧义：可能是日期加小时，也可能是 Unix 秒数。请用连字符书写日期，或写 @${text}。`,
     });
   }
@@ -133,7 +133,7 @@ function nearest(days: readonly number[], limitMs: number, direction: TimeContex
 function otherWeekday(dayMs: number): TimeError {
   const day = formatWall(dayMs).slice(0, 10);
   return new TimeError({
-    en: `${day} falls on another day of the week; correct the date, or leave the weekday out.`,
+    en: `${day} falls on another day of the week than the one that you wrote; correct the date, or leave the weekday out.`,
     zh: `${day} 与所写的星期不符；请更正日期，或去掉星期。`,
   });
 }
@@ -141,7 +141,7 @@ function otherWeekday(dayMs: number): TimeError {
 function otherOffset(zone: Zone, timeMs: number): TimeError {
   const offset = formatOffset(zone.offsetMs(timeMs));
   return new TimeError({
-    en: `${zone.name()} has the offset ${offset} at that time; write one zone only.`,
+    en: `${zone.name()} has the offset ${offset} at that time, which differs from the offset that you wrote. Give either the time zone or the offset.`,
     zh: `${zone.name()} 当时的偏移是 ${offset}；请只写一个时区。`,
   });
 }
