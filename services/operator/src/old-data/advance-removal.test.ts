@@ -24,7 +24,7 @@ test('only the approved folders of each member are removed, beside the running e
       `delete ${SECOND.name} of etcd-0 (20 MB)`,
       `delete ${SECOND.name} of etcd-2 (20 MB)`,
     ],
-    warnings: [expect.stringContaining(`${FIRST.name} of etcd-2 is kept`)],
+    warnings: [expect.stringContaining(`${FIRST.name} on the volume of etcd-2 is kept`)],
   });
   await cluster.reconcile();
   expect([cluster.task.status?.phase, cluster.jobs.size]).toEqual(['AwaitingApproval', 0]);

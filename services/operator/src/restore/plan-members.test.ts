@@ -164,7 +164,9 @@ test('the plan names the owner that would start the StatefulSet again', () => {
   set.metadata.ownerReferences = [
     { apiVersion: 'druid.gardener.cloud/v1alpha1', kind: 'Etcd', name: 'main', uid: 'a', controller: true },
   ];
-  expect(pauseFirst(set)).toEqual([expect.stringContaining('Etcd main (druid.gardener.cloud) owns etcd: pause')]);
+  expect(pauseFirst(set)).toEqual([
+    expect.stringContaining('Etcd main (druid.gardener.cloud) owns etcd. Until the task has ended, pause'),
+  ]);
 });
 
 test.for<[Partial<Container>, boolean]>([

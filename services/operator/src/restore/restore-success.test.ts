@@ -26,7 +26,7 @@ const [SUCCEEDS, WAITS, FAILS] = ['Succeeded Succeeded', 'Running Running', 'Fai
 const ROWS: Record<string, Row> = {
   'all members agree': {
     phases: SUCCEEDS,
-    message: /revision 50 at revision 1\d{3}\..*its members hold the same data/,
+    message: /revision 50\. Its revision was bumped to 1\d{3}\..*its members hold the same data/,
   },
   'the plan has found a retired key and keys of the v2 API': {
     event: (scene) =>
