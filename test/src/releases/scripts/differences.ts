@@ -21,35 +21,20 @@ const PASSES = { exit: { was: 12, is: 0 } };
 const NEW_FULL = { was: STORE, is: 'restores 1-8@1; fulls 4 6 8 8; deltas 7-8; pins 8' };
 const NEW_NAMED_FULL = { was: STORE, is: 'restores 1-8@1; fulls 4 6 8 8; deltas 7-8; pins 8 8' };
 const UNDELETED = { was: ETCD, is: 'revisions 5-9; /config/mode=new /config/size=9 /shop/a=1 /shop/b=2 /shop/c=3' };
-const BACKUPS_INSIDE_RESERVE: Difference['lines'] = {
-  backup: { ...PASSES, store: NEW_FULL, offsite: NEW_FULL },
-  'backup --name before-upgrade': { ...PASSES, store: NEW_NAMED_FULL, offsite: NEW_NAMED_FULL },
-  'backup (beside a daemon)': { exit: { was: 'waits', is: 0 }, store: NEW_FULL, offsite: NEW_FULL },
-  'copy --to-storage-provider Local --to-bucket out/copy': { exit: { was: 9, is: 0 } },
-};
 
 /**
  * Every difference that a script can see after an upgrade. List only additions and corrected results here, and fix any other difference.
  */
 export const DIFFERENCES: readonly Difference[] = [
   {
-    changelog: '`restore --all-members` without `--initial-cluster` now restores the members that the backups record',
-    release: '0.7',
-    disks: ['roomy', 'tight'],
-    lines: { 'restore --all-members --data-dir out/etcd': { written: { was: 'etcd-default', is: 'etcd-m1' } } },
-  },
-  {
-    changelog: 'small operations may use the space that is reserved by default',
-    release: '0.7',
-    disks: ['tight'],
-    lines: BACKUPS_INSIDE_RESERVE,
-  },
-  {
     changelog: 'small operations may use the space that is reserved by default',
     release: '0.8',
     disks: ['tight'],
     lines: {
-      ...BACKUPS_INSIDE_RESERVE,
+      backup: { ...PASSES, store: NEW_FULL, offsite: NEW_FULL },
+      'backup --name before-upgrade': { ...PASSES, store: NEW_NAMED_FULL, offsite: NEW_NAMED_FULL },
+      'backup (beside a daemon)': { exit: { was: 'waits', is: 0 }, store: NEW_FULL, offsite: NEW_FULL },
+      'copy --to-storage-provider Local --to-bucket out/copy': { exit: { was: 9, is: 0 } },
       verify: PASSES,
       'verify --prove --newest': PASSES,
       'get /config/mode --revision 5': PASSES,
