@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { REMOTE_PROVIDER_NAMES, schemeOf, type RemoteProviderName } from '@etcd-ops/core/providers';
+import type { RemoteProviderName } from '@etcd-ops/core/providers';
+import { UsageError } from '@etcd-ops/texts';
 import { currentCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
@@ -8,7 +9,7 @@ import type { InitContext } from './init-context.ts';
 import { NO_OFFSITE, OFFSITE_KEYS } from '../options/offsite-options.ts';
 import { offsitePlace } from '../store/offsite-spec.ts';
 import { durationText } from './inherited-settings.ts';
-import type { SettingTexts } from './settings-draft.ts';
+import { parseSettings, type SettingTexts } from './settings-draft.ts';
 
 /** These options are saved together as one URL, such as `s3://bucket/folder`. */
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
@@ -74,8 +75,16 @@ function dropFormerConnection({ given, draft }: Pick<InitContext, 'given' | 'dra
   }
 }
 
-/** Returns the provider of a bucket URL as `init` writes it. In a hand-written file, other settings may select the provider instead. */
+/**
+ * Returns the provider of the bucket, in any spelling that the daemon accepts. Returns undefined for a directory or an invalid location,
+ * because the saved connection may belong to a bucket whose scheme is missing or mistyped.
+ */
 function findSavedProvider(settings: SettingTexts): RemoteProviderName | undefined {
-  const [bucket = ''] = settings.get('bucket') ?? [];
-  return REMOTE_PROVIDER_NAMES.find((name) => bucket.startsWith(schemeOf(name)));
+  try {
+    const { storageProvider } = parseSettings(new Map([...settings].filter(([key]) => BUCKET_URL_PARTS.has(key))));
+    return storageProvider === 'Local' ? undefined : storageProvider;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
 }
