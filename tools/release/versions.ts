@@ -10,7 +10,10 @@ const PLACES: readonly { readonly files: readonly string[]; readonly version: Re
     version: /(?<=^ {2}"version": ")[^"]+/gm,
   },
   { files: ['deploy/**/*.yaml', 'docs/**/*.md'], version: /(?<=\/etcd-ops:|^ +newTag: )\d+\.\d+\.\d+/gm },
-  { files: ['docs/**/install.md'], version: /(?<=etcd-ops[-_](?:compose-)?|--version )\d+\.\d+\.\d+/gm },
+  {
+    files: ['README*.md', 'docs/**/{install,compose-fleet}.md'],
+    version: /(?<=etcd-ops[-_](?:compose-)?|--version )\d+\.\d+\.\d+/gm,
+  },
   { files: ['deploy/helm/*/Chart.yaml'], version: /(?<=^(?:appVersion|version): "?)\d+\.\d+\.\d+/gm },
 ];
 
