@@ -85,7 +85,7 @@ spec:
                   type: object
                   properties:
                     service:
-                      description: The Service of etcd in this namespace. It is reached as `<name>.<namespace>.svc`.
+                      description: The Kubernetes Service of etcd, which must be in this namespace. etcd-ops connects to it as `<name>.<namespace>.svc`.
                       type: object
                       properties:
                         name:
@@ -116,7 +116,7 @@ spec:
                           - rule: self.matches(r'^(https?:\/\/)?[^\s/@?#]+$')
                             message: write host:port or http(s)://host:port, without a path or credentials
                     tls:
-                      description: Enables TLS. If this object is empty, the public certificate authorities are trusted.
+                      description: Enables TLS for connections to etcd. If this object is empty, the certificate of etcd is verified against the public certificate authorities.
                       type: object
                       properties:
                         secretName:
@@ -226,7 +226,7 @@ spec:
                       required:
                         - password
                     maintenanceAuth:
-                      description: "A user with the role `root`, for snapshots, maintenance and tasks. Default: `auth`."
+                      description: "An etcd user with the role `root`, which is used for snapshots, maintenance and EtcdTasks. Default: the user in `auth`."
                       type: object
                       properties:
                         username:
@@ -316,11 +316,11 @@ spec:
                     - gzip
                     - zstd
                 retention:
-                  description: The retention policy. By default, 240 full snapshots are kept, with every revision since the oldest of them. The default also keeps at least one week of revisions. With `preset=recommended` in the chart, a new repository keeps 7 full snapshots and one week of revisions.
+                  description: The retention policy. By default, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.
                   type: object
                   properties:
                     pointInTimeWindow:
-                      description: How far back every revision stays restorable, for example 7d.
+                      description: The length of the recent period in which every revision can be restored, for example 7d.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -469,14 +469,14 @@ spec:
                   maximum: 9007199254740991
                   format: int64
                 observedAt:
-                  description: When the operator last confirmed this status. This happens every minute, or less often if there are more than 60 EtcdBackups.
+                  description: When the operator last confirmed this status. The operator does so every minute, or less often if there are more than 60 EtcdBackups.
                   type: string
                   format: date-time
                 store:
                   description: The location of the backups. Absent until the first backup exists.
                   type: string
                 cluster:
-                  description: The name of the repository, for `--cluster-name` and `restore.source`.
+                  description: The name under which the backups are stored (the repository). Use this name in `--cluster-name` and `restore.source`.
                   type: string
                 restorable:
                   description: The newest range in which every revision can be restored.
@@ -513,7 +513,7 @@ spec:
                     - fromRevision
                     - toRevision
                 provenRevision:
-                  description: "The revision up to which the backups are verified: the data of a test restore matched a hash that etcd had reported."
+                  description: The revision up to which the backups are verified. At this revision, the data of a test restore matched a hash that etcd had reported.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
@@ -539,7 +539,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: "Accepted: this spec is in effect. Ready: backups are current. Proven: the last test restore succeeded. Healthy: neither etcd nor its backups have a problem."
+                  description: There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that neither etcd nor its backups have a problem.
                   type: array
                   items:
                     type: object

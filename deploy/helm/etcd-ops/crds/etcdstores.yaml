@@ -69,10 +69,10 @@ spec:
                   maxLength: 255
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[A-Za-z0-9][A-Za-z0-9._-]+$')
-                      message: write only the name of the bucket; a folder belongs in prefix
+                      message: write only the name of the bucket; put a folder name into the field prefix
                   description: The bucket. It must exist.
                 prefix:
-                  description: The folder in the bucket that contains the repositories.
+                  description: The folder in the bucket under which the backups of all clusters are stored.
                   type: string
                   maxLength: 512
                   x-kubernetes-validations:
@@ -93,7 +93,7 @@ spec:
                     - rule: self.matches(r'^[A-Za-z0-9-]{1,64}$')
                       message: write a region such as eu-central-1
                 account:
-                  description: "For ABS only: the storage account. Default: the account in the credentials."
+                  description: "The Azure storage account. Used only with the provider ABS. Default: the account in the credentials."
                   type: string
                   maxLength: 24
                   x-kubernetes-validations:
@@ -137,7 +137,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: "((has(self.secretName) ? 1 : 0) + (has(self.podIdentity) ? 1 : 0)) == 1"
                       message: set either secretName or podIdentity
-                  description: How the services authenticate to the store.
+                  description: How etcd-ops authenticates to the object store.
                 encryption:
                   description: Encrypts all backups for this store in the etcd-ops pods, before they are uploaded.
                   type: object
@@ -156,7 +156,7 @@ spec:
                   required:
                     - recipients
                 allowedNamespaces:
-                  description: Other namespaces whose backups may use this store; `*` allows all.
+                  description: Other namespaces whose EtcdBackups may use this store. `*` allows all namespaces.
                   maxItems: 2000
                   type: array
                   items:
@@ -189,7 +189,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: "Ready: the operator could list the store with its credentials."
+                  description: The condition Ready is true if the operator could list the bucket with the configured credentials.
                   type: array
                   items:
                     type: object

@@ -60,7 +60,7 @@ spec:
               type: object
               properties:
                 backupName:
-                  description: The name of an EtcdBackup in this namespace. With restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet. Omit this field if that StatefulSet has no EtcdBackup.
+                  description: The name of an EtcdBackup in this namespace. If the task uses restore.source or removeOldData, name the EtcdBackup that backs up the target StatefulSet, or omit this field if that StatefulSet has no EtcdBackup.
                   type: string
                   maxLength: 253
                   x-kubernetes-validations:
@@ -82,7 +82,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 500
-                      description: Why the pin was created, for anyone who finds it later.
+                      description: Why this point in time must be kept. The text is shown to anyone who lists the pins later.
                     at:
                       description: "The point in time to pin. Default: now."
                       type: object
@@ -94,7 +94,7 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the newest revision that was certainly written at or before this time.
+                          description: Selects the newest revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
@@ -113,7 +113,7 @@ spec:
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
-                              message: write the name or the id of a pin, as in status.result.pin of a task
+                              message: write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask
                         timeline:
                           description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
@@ -124,7 +124,7 @@ spec:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
                           message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
-                          message: a pin has its own timeline; leave timeline out
+                          message: pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline
                     until:
                       description: "When the pin expires. Default: never."
                       type: string
@@ -213,7 +213,7 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the newest revision that was certainly written at or before this time.
+                          description: Selects the newest revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
@@ -232,7 +232,7 @@ spec:
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
-                              message: write the name or the id of a pin, as in status.result.pin of a task
+                              message: write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask
                         timeline:
                           description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
@@ -243,7 +243,7 @@ spec:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
                           message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
-                          message: a pin has its own timeline; leave timeline out
+                          message: pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline
                     toPrefix:
                       description: Restores the keys under this prefix. It replaces the selected prefix, or else is prepended to each key.
                       type: string
@@ -361,7 +361,7 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the newest revision that was certainly written at or before this time.
+                          description: Selects the newest revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
@@ -380,7 +380,7 @@ spec:
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
-                              message: write the name or the id of a pin, as in status.result.pin of a task
+                              message: write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask
                         timeline:
                           description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
@@ -391,7 +391,7 @@ spec:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
                           message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
-                          message: a pin has its own timeline; leave timeline out
+                          message: pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline
                       description: The point in time to roll back to.
                     generated:
                       description: Also includes objects that controllers recreate.
@@ -467,7 +467,7 @@ spec:
                     - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names
                     - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix) || has(self.to.pin)
-                      message: set the point in time in the field to
+                      message: set the field "to" to the point in time to roll back to
                 restore:
                   description: Stops a StatefulSet, and replaces the data of all its members.
                   type: object
@@ -487,7 +487,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 200
-                          description: The name of the repository. If an EtcdBackup wrote the backups, this is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote them, this is its `--cluster-name`.
+                          description: The name under which the backups are stored (the repository). If an EtcdBackup wrote the backups, the name is `<namespace>_<name>` of that EtcdBackup. If a daemon wrote the backups, the name is the `--cluster-name` of that daemon.
                         store:
                           description: "The EtcdStore that contains the repository. If the EtcdStore is in another namespace, the task can read only the backups that belong to the task's own namespace. Default: the EtcdStore `default` in the operator's namespace."
                           type: object
@@ -556,7 +556,7 @@ spec:
                           required:
                             - name
                         tls:
-                          description: Enables TLS. If this object is empty, the public certificate authorities are trusted.
+                          description: Enables TLS for connections to etcd. If this object is empty, the certificate of etcd is verified against the public certificate authorities.
                           type: object
                           properties:
                             secretName:
@@ -676,7 +676,7 @@ spec:
                           maximum: 9007199254740991
                           format: int64
                         time:
-                          description: Selects the newest revision that was certainly written at or before this time.
+                          description: Selects the newest revision that is known to have been written at or before this time.
                           type: string
                           format: date-time
                         beforeDelete:
@@ -695,7 +695,7 @@ spec:
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
-                              message: write the name or the id of a pin, as in status.result.pin of a task
+                              message: write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask
                         timeline:
                           description: "The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline."
                           type: integer
@@ -706,12 +706,12 @@ spec:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
                           message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
-                          message: a pin has its own timeline; leave timeline out
+                          message: pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline
                     allowOtherCluster:
                       description: Allows the restore even if the StatefulSet runs a different etcd cluster than the one that was backed up.
                       type: boolean
                     keepPassword:
-                      description: Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset and the passwords differ, status.plan.summary also shows a warning.
+                      description: Chooses the passwords of the etcd users that are named in the EtcdBackup or in restore.etcd. If true, these users keep the passwords from their Secrets. If false or unset, they get the passwords in the backup. If the field is unset, and a password in the backup differs from its Secret, status.plan.summary also shows a warning.
                       type: boolean
                     jobs:
                       description: The resources and scheduling of the Jobs that write to the volumes.
@@ -799,7 +799,7 @@ spec:
                   required:
                     - statefulSetName
                 replaceMember:
-                  description: Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving.
+                  description: Replaces one lost or damaged member. The new member copies its data from the other members, which keep serving requests.
                   type: object
                   properties:
                     podName:
@@ -897,12 +897,12 @@ spec:
                       maxLength: 63
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
-                          message: write the name or the id of a pin, as in status.result.pin of a task
-                      description: The pin to release, as shown in the status of the EtcdBackup.
+                          message: write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask
+                      description: The pin to release, which ends the protection of a backup from automatic deletion. The status of the EtcdBackup shows the id of the pin.
                   required:
                     - pin
                 removeOldData:
-                  description: Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet. The StatefulSet keeps running.
+                  description: Deletes the old data that earlier restores have left on the volumes of a StatefulSet, in the folders before-restore-* and restore-*. The StatefulSet keeps running.
                   type: object
                   properties:
                     statefulSetName:
@@ -1022,7 +1022,7 @@ spec:
                   format: int64
               x-kubernetes-validations:
                 - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0) + (has(self.removeOldData) ? 1 : 0)) == 1"
-                  message: "set exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin, removeOldData; write a type without fields as snapshot: {}"
+                  message: "set exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin, removeOldData; for a type that has no fields, write an empty object, as in snapshot: {}"
                 - rule: has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))
                   message: set backupName to an EtcdBackup; it is optional only for removeOldData and for a restore with a source
                 - rule: "!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)"
@@ -1064,7 +1064,7 @@ spec:
                   properties:
                     id:
                       type: string
-                      description: The value of the annotation etcd-ops.io/approve that approves this plan.
+                      description: The id of this plan. To approve the plan, set the annotation etcd-ops.io/approve to this id.
                     summary:
                       type: string
                       description: A summary of what the task will do.
@@ -1081,7 +1081,7 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     source:
-                      description: The repository of restore.source. The approval is valid only for this repository.
+                      description: The backups that restore.source refers to. An approval of this plan is valid only for these backups.
                       type: object
                       properties:
                         store:
@@ -1124,7 +1124,7 @@ spec:
                       items:
                         type: string
                     confirmation:
-                      description: A token that identifies the planned changes to the restorer service.
+                      description: A token that identifies the planned changes. The operator sends it to the restorer service, which writes the changes.
                       type: string
                     target:
                       description: Whether the StatefulSet runs the etcd cluster that was backed up.
@@ -1223,7 +1223,7 @@ spec:
                             description: The id of the warning, such as encryptionKeysMissing.
                           message:
                             type: string
-                            description: The text of the warning, as it appears in warnings.
+                            description: The text of the warning, as it appears in plan.warnings.
                         required:
                           - id
                           - message
@@ -1314,7 +1314,7 @@ spec:
                   type: string
                   format: date-time
                 failure:
-                  description: Why a restore or a member replacement is being aborted.
+                  description: The reason why a restore or a member replacement is being aborted.
                   type: string
                 progress:
                   description: The progress of the current step.
@@ -1355,7 +1355,7 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     pin:
-                      description: The id of the pin that the task made.
+                      description: The id of the pin that the task created. A pin protects a point in time from automatic deletion.
                       type: string
                     keys:
                       description: The number of keys that were written or deleted.
@@ -1364,7 +1364,7 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                     freeBytes:
-                      description: The free disk space after etcd has started, on the restored volume that has the least.
+                      description: The free disk space on the fullest of the restored volumes, after etcd has started.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
