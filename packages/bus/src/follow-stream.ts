@@ -83,8 +83,9 @@ async function createConsumer(bus: Bus, options: FollowOptions, from: number): P
     try {
       await bus.whenConnected(signal);
       const { last_seq: last } = (await jsm.streams.info(stream)).state;
-      if (last < from - 1)
+      if (last < from - 1) {
         throw new Error(`the stream ends at sequence ${last}, but had already been read up to ${from - 1}`);
+      }
       return await createReadingConsumer(bus, {
         stream,
         what: `Following ${stream}`,

@@ -77,8 +77,9 @@ export async function proveFork(scene: {
     );
   }
   const after = await timelineObjects(stage, 1);
-  if (before.join() !== after.join())
+  if (before.join() !== after.join()) {
     differences.push('The backup files of the lost cluster were changed after the cluster was replaced.');
+  }
   if (differences.length === 0) {
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     differences.push(

@@ -100,14 +100,16 @@ function compareKeys(live: LiveState['keys'], restored: LiveState['keys']): stri
   const differences: string[] = [];
   for (const [key, facts] of live) {
     const found = restored.get(key);
-    if (found !== facts)
+    if (found !== facts) {
       differences.push(
         `The key ${printable(key)} differs in the restored cluster. Expected ${facts}, but found ${found ?? 'nothing'}.`,
       );
+    }
   }
   for (const key of restored.keys()) {
-    if (!live.has(key))
+    if (!live.has(key)) {
       differences.push(`The restored cluster has the key ${printable(key)}, which the original cluster did not have.`);
+    }
   }
   return shorten(differences);
 }
@@ -130,10 +132,11 @@ function compareLeases(
   for (const [id, lease] of restored) {
     if (live.has(id)) continue;
     if (lease.keys === 0) ended++;
-    else
+    else {
       differences.push(
         `The restored cluster has the lease ${id} with ${lease.keys} keys, which the original cluster did not have.`,
       );
+    }
   }
   return { differences: shorten(differences), ended };
 }

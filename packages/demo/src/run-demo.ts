@@ -64,8 +64,9 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       narrator.line({ en: `    The files of the demo are kept in ${kept}`, zh: `    演示的文件保留在 ${kept}` });
     }
     const log = isFailure ? await stage.saveLog() : undefined;
-    if (log !== undefined)
+    if (log !== undefined) {
       narrator.line({ en: `    The log of the etcd-ops services is in ${log}`, zh: `    各服务的日志：${log}` });
+    }
     throw error;
   } finally {
     interrupt.forget();

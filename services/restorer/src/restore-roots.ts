@@ -80,8 +80,9 @@ async function realPathOf(path: string): Promise<string> {
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     // A dangling symbolic link must not be treated as a missing path, because creating the target would follow the link.
-    if (code !== 'ENOENT' || (await isLink(path)))
+    if (code !== 'ENOENT' || (await isLink(path))) {
       throw refused(path, 'its real path cannot be determined, for example because of a broken symbolic link');
+    }
     const parent = dirname(path);
     if (parent === path) return path;
     return join(await realPathOf(parent), basename(path));

@@ -95,8 +95,9 @@ function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, 
   // Rows at or below the compaction revision may be missing.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
-  if (found === null)
+  if (found === null) {
     throw forked(cluster, anchor, `The new full snapshot does not contain revision ${anchor.revision}`);
+  }
   if (!digestFits(anchor.digest, found.digest)) {
     throw forked(
       cluster,

@@ -81,8 +81,9 @@ async function copyAndHash(
   }
   if (held.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
   const whole = content.copy().update(held);
-  if (!content.digest().equals(held))
+  if (!content.digest().equals(held)) {
     throw damaged('the SHA-256 checksum at the end of the snapshot does not match its contents');
+  }
   await syncing.finish();
   await file.sync();
   return { path, bytes, sha256: whole.digest('hex'), runs: runs.finish(), beganMs };

@@ -14,8 +14,9 @@ export function judgeClock(given: {
   code: ErrorCode;
 }): CheckFinding {
   const { id, what, aheadMs, code } = given;
-  if (aheadMs === undefined)
+  if (aheadMs === undefined) {
     return skip({ id, what, why: { en: 'the time on that clock is unknown', zh: '其时间未知' } });
+  }
   const off = Math.abs(aheadMs);
   if (off < UNREMARKABLE_MS) return ok({ id, what, why: { en: "matches this host's clock", zh: '与本机一致' } });
   const why = {

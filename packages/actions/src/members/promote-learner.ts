@@ -115,8 +115,9 @@ async function compareLearner(
     if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
-    if (!isTold)
+    if (!isTold) {
       await session.tell('waiting', { en: `${word} is copying the data from the leader`, zh: `${word} 正在同步数据` });
+    }
     await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
   }
 }

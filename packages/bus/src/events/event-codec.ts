@@ -47,10 +47,11 @@ export function encodePayload(message: EventMessage): Buffer {
 export function decodePayload(payload: Buffer): { rows: RowBlock; leases: LeaseRecord[] } {
   if (payload.length < ROW_BLOCK_LENGTH_BYTES) throw invalid(`${payload.length} bytes are too few for a length`);
   const end = ROW_BLOCK_LENGTH_BYTES + payload.readUInt32LE(0);
-  if (end > payload.length)
+  if (end > payload.length) {
     throw invalid(
       `a row block of ${end - ROW_BLOCK_LENGTH_BYTES} bytes does not fit into the payload of ${payload.length} bytes`,
     );
+  }
   return {
     rows: RowBlock.parse(payload.subarray(ROW_BLOCK_LENGTH_BYTES, end)),
     leases: decodeLeaseRecords(payload.subarray(end)),
@@ -102,8 +103,9 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   if (kind !== 'rows' && kind !== 'start') throw invalid(`kind ${JSON.stringify(kind)}`);
   const [part, parts] = decodePart(text(NAMES.part));
   const cause = START_CAUSES.find((known) => known === text(NAMES.cause));
-  if (kind === 'start' && cause === undefined)
+  if (kind === 'start' && cause === undefined) {
     throw invalid(`a start message has the unknown cause ${JSON.stringify(text(NAMES.cause))}`);
+  }
   const optional = (name: string) => (text(name) === '' ? undefined : decodeInteger(name, text(name)));
   const after = optional(NAMES.after);
   const compacted = optional(NAMES.compacted);
@@ -129,8 +131,9 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
     ...(leasesAskedTo === undefined ? {} : { leasesAskedTo }),
   };
   if (facts.first > facts.last + 1) throw invalid(`revisions ${facts.first} to ${facts.last}`);
-  if (facts.payloadBytes > EVENT_PAYLOAD_BYTES_MAX)
+  if (facts.payloadBytes > EVENT_PAYLOAD_BYTES_MAX) {
     throw invalid(`a payload of ${facts.payloadBytes} bytes exceeds the limit`);
+  }
   return facts;
 }
 

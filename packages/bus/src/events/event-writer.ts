@@ -139,8 +139,9 @@ export class EventWriter {
     if (this.#publishing) throw new Error('EventWriter: the sequence check needs one message at a time');
     const payload = encodePayload(message);
     const parts = Math.max(1, Math.ceil(payload.length / this.#partBytesMax));
-    if (parts > EVENT_PARTS_MAX)
+    if (parts > EVENT_PARTS_MAX) {
       throw new Error(`EventWriter: a message of ${payload.length} bytes needs too many parts`);
+    }
     if (payload.length + parts * HEADER_BYTES_MAX > this.#streamBytesMax) throw this.#tooLarge(payload.length);
     const headers = headersOf(message, this.#epoch, payload.length, parts);
     const next = this.#next(headers);

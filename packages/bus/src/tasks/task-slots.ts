@@ -294,11 +294,12 @@ export class TaskSlots {
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
     if (peers.length === 0 || neededBytes <= entry.roomBytes) return undefined;
-    if (neededBytes === Infinity)
+    if (neededBytes === Infinity) {
       return {
         reason: 'slot',
         message: 'This task waits while the worker determines how much disk space the tasks need.',
       };
+    }
     return {
       reason: 'disk',
       message: 'There is not enough free disk space for this task until other running tasks finish.',

@@ -102,8 +102,9 @@ export class RunChecker {
     const left = this.#bytes % this.#expected.runBytes;
     if (left > 0) this.#endRun(this.#bytes - left);
     const runs = Math.ceil(this.#bytes / this.#expected.runBytes);
-    if (runs * DIGITS !== this.#expected.runs.length)
+    if (runs * DIGITS !== this.#expected.runs.length) {
       throw damaged(`it ends after ${this.#bytes} bytes, which does not match its recorded checksums`);
+    }
   }
 
   #endRun(from: number): void {

@@ -288,11 +288,12 @@ class InventoryBuilder {
     const record = await this.#decoded(key, async () => decodeTimelineRecord(await read()));
     if (record === undefined) return;
     if (record.timeline === timeline) this.#timeline(timeline).record = record;
-    else
+    else {
       this.#damaged.push({
         key,
         reason: `it describes the timeline ${record.timeline}, but is stored under timeline ${timeline}`,
       });
+    }
   }
 
   addDelta(found: ObjectInfo & DeltaKeyFacts): void {

@@ -13,8 +13,9 @@ export interface Schedule {
 export function periodSchedule(period: number | (() => number)): Schedule {
   const periodMs = (): number => {
     const ms = typeof period === 'number' ? period : period();
-    if (!Number.isInteger(ms) || ms < 1)
+    if (!Number.isInteger(ms) || ms < 1) {
       throw new RangeError(`A period must be a positive whole number of milliseconds, not ${ms}`);
+    }
     return ms;
   };
   periodMs();

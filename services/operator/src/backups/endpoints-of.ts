@@ -55,8 +55,9 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
   const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);
-  if (namespaces.some((name) => name !== namespace))
+  if (namespaces.some((name) => name !== namespace)) {
     throw refuse('is in another namespace. An EtcdBackup may not back up an etcd in another namespace.');
+  }
   const isService = namespaces.length > 0 && SERVICE.test(host);
   const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0 || host === 'localhost';
   const labels = host.split('.');

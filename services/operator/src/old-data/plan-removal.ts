@@ -18,14 +18,15 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
     unlisted,
   } of jobs.reports) {
     for (const { name, bytes, isNeeded = template.includes(name) } of oldData) {
-      if (isNeeded)
+      if (isNeeded) {
         warnings.push(
           `The folder ${name} on the volume of ${pod} is kept, because etcd or an unfinished restore needs it.`,
         );
-      else folders.push({ pod, name, bytes });
+      } else folders.push({ pod, name, bytes });
     }
-    if (!hasData && oldData.length > 0)
+    if (!hasData && oldData.length > 0) {
       warnings.push(`${pod} has no other data: the folders of old data are the only etcd data on its volume.`);
+    }
     if (unlisted > 0) {
       warnings.push(`${pod} has ${unlisted} more folders of old data. Create another task to remove them.`);
     }

@@ -230,10 +230,11 @@ async function raiseAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
-  if (bumped === undefined)
+  if (bumped === undefined) {
     throw new TaskFailure(
       'The restorer service did not return the bumped revision at which the restored etcd should start.',
     );
+  }
   return bumped.revision;
 }
 

@@ -52,8 +52,9 @@ export interface LiveChange {
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
   // Show a message first, because planning takes minutes with a large database.
-  if (run.status.phase === undefined)
+  if (run.status.phase === undefined) {
     await run.save({ message: 'Reading the backups to find out which keys must change.' });
+  }
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {
     if (await finishIfRecorded(run, change)) return undefined;

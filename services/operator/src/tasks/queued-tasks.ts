@@ -117,8 +117,9 @@ async function submitAndPoll(
   }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);
-  if (job?.state === 'failed')
+  if (job?.state === 'failed') {
     throw new TaskFailure(why ?? 'The task failed, and the etcd-ops services have stopped retrying it.');
+  }
   if (job?.state === 'done') return job;
   if (run.status.phase !== 'Running') await run.begin({ message });
   else await run.save({ message: describeJob(job, message) });

@@ -91,11 +91,12 @@ function pinnedPosition(
  * @throws EtcdOpsError USAGE if the pin has no reason, or if its expiry time is in the past.
  */
 export function reasonOfPin({ name, reason = name, until }: PinRequest, nowMs: number): string {
-  if (reason === undefined)
+  if (reason === undefined) {
     throw usage({
       en: 'A pin needs a reason that says why the backup is protected from deletion',
       zh: '固定需要说明原因',
     });
+  }
   if (until !== undefined && Date.parse(until) <= nowMs) {
     throw usage({ en: `The expiry time ${until} is in the past`, zh: `过期时间 ${until} 已经过去` });
   }

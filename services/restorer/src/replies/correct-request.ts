@@ -56,8 +56,9 @@ export async function correctRequest(
     given === undefined
       ? { fields: {}, notes: ['None of the fields in your request could be parsed.'], leftOut: ['cluster'] }
       : mendFields(withNamesInPlace(given, names), shape);
-  if (given !== undefined && !isFields(sent))
+  if (given !== undefined && !isFields(sent)) {
     mended.notes.unshift('Your request was not a JSON object, so the suggested command converts it to JSON.');
+  }
   const isOfJob = schema === jobRequestSchema;
   const isOptional = ['status', 'fleet'].includes(endpoint.name) || (isOfJob && 'id' in mended.fields);
   const { cluster, ...known } = mendCluster(mended, names, isOptional);

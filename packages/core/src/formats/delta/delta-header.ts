@@ -53,8 +53,9 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   // The version is checked before the checksum, which a later version may keep elsewhere.
   const version = bytes.readUInt16LE(8);
   if (version !== DELTA_VERSION) throw unknownVersion(version);
-  if (bytes.readUInt16LE(10) !== DELTA_HEADER_BYTES)
+  if (bytes.readUInt16LE(10) !== DELTA_HEADER_BYTES) {
     throw damagedDelta(10, 'the header length must be 128 in version 1');
+  }
   if (bytes.readUInt32LE(CRC_OFFSET) !== crc32c(bytes.subarray(0, CRC_OFFSET))) {
     throw damagedDelta(CRC_OFFSET, 'the header fails its CRC');
   }

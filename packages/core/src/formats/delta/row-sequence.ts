@@ -66,8 +66,9 @@ export class RowSequence {
   }
 
   #broken(rowMain: Revision, rowSub: number, main: Revision, sub: number): Error {
-    if (main === 0)
+    if (main === 0) {
       return this.#errorFor(`the first row is (${rowMain}, ${rowSub}), which is not the first row of its revision`);
+    }
     return this.#errorFor(`row (${rowMain}, ${rowSub}) does not follow row (${main}, ${sub})`);
   }
 }

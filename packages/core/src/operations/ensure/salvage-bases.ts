@@ -57,8 +57,9 @@ export async function openBase(
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const own = run.find((entry) => entry.index === index);
   const isOtherTerm = own !== undefined && term !== undefined && own.term !== term;
-  if (isBackup && (own === undefined || isOtherTerm))
+  if (isBackup && (own === undefined || isOtherTerm)) {
     throw refuse(`its last applied raft entry, ${index}, is not in the log`);
+  }
   await checkPagesAndRows(file, signal);
   readLeases(file);
   // Ignore the log entries if their raft term differs from the term that the database expects. They may be obsolete entries of a former
@@ -66,8 +67,9 @@ export async function openBase(
   const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
   const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
-  if (match.kind === 'contradicts')
+  if (match.kind === 'contradicts') {
     throw refuse(`it does not contain the data that entry ${match.index} of the log wrote`);
+  }
   if (isBackup && match.kind === 'unconfirmed') {
     throw refuse('the log does not contain the entry that wrote the last revision of this backup');
   }

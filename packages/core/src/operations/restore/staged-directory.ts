@@ -216,11 +216,12 @@ export class StagedDirectory {
       await claim.take();
     } else {
       const left = await remainsAt(this.#work, signal);
-      if (left === 'foreign')
+      if (left === 'foreign') {
         throw occupied(
           this.#work,
           'the restore needs this path as its working directory, but it was not created by an etcd-ops restore',
         );
+      }
       if (left === undefined) throw occupied(this.#work, 'another restore was using it until just now');
       await inheritRemains(this.#work, { claim, left, onStale });
       await this.note();

@@ -107,8 +107,9 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
   const { backupName } = run.task.spec;
   const brought = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
   if ((auth ?? maintenanceAuth) !== undefined) return [brought];
-  if (tls?.certFile !== undefined)
+  if (tls?.certFile !== undefined) {
     return [`${brought} The common name (CN) of the client certificate must be one of these users.`];
+  }
   const keep =
     'With restore.keepPassword: true, that user gets the password from your Secret instead of the password in the backup.';
   throw backupName === undefined
@@ -129,8 +130,9 @@ export function savesReplacedState(run: TaskRun): boolean {
  */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   const state = await findApprovedState(run);
-  if (state === undefined)
+  if (state === undefined) {
     throw new TaskFailure('The repository in restore.source has changed since the plan was approved.');
+  }
   if (!savesReplacedState(run)) return state.bumped!.revision;
   await storeWaitingChanges(run);
   const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
