@@ -204,6 +204,15 @@ test('a store is shown once with its clusters, and --verbose still has each clus
   expect(render(fleet, { verbose: true }).match(/^c\d+:/gm)).toHaveLength(30);
 });
 
+test('the verdict of a fleet does not call a cluster of unknown state free of problems', () => {
+  const fleet = [
+    shown({ cluster: 'a' }),
+    shown({ cluster: 'b' }, { ...REPORT, capture: { at: iso(1), watching: true } }),
+  ];
+  expect(render(fleet)).toMatch(/^None of the 2 clusters has a known problem\.\n/);
+  expect(render(fleet, { named: 'a' })).toContain('Not shown: 1 other cluster, none with known problems.');
+});
+
 test('a named cluster of a fleet is shown alone, and a wrong name is not taken for one', () => {
   const fleet = [shown({ cluster: 'a' }), shown({ cluster: 'b', problems: describeProblems(PROBLEMS, 'b', 'en') })];
   const text = render(fleet, { named: 'a' });

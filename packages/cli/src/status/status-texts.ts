@@ -30,11 +30,11 @@ const EN = {
     all === 0
       ? 'No cluster is backed up here.'
       : troubled === 0
-        ? `None of the ${formatCount(all)} clusters has a problem.`
+        ? `None of the ${formatCount(all)} clusters has a known problem.`
         : `${formatCount(troubled)} of ${formatCount(all)} clusters ${troubled === 1 ? 'has' : 'have'} problems.`,
   oneLine: (verdict: string, restorable: string) => `${verdict}; restorable ${restorable}`,
   notShown: (troubled: number, others: number) =>
-    `Not shown: ${formatNumberOf(others, 'other cluster')}, ${troubled === 0 ? 'none' : formatCount(troubled)} with problems.`,
+    `Not shown: ${formatNumberOf(others, 'other cluster')}, ${troubled === 0 ? 'none with known' : `${formatCount(troubled)} with`} problems.`,
   notAmong: (cluster: string) => `No cluster here is called ${cluster}, so all are shown.`,
   forExample: (clusters: string, example: string) => `${clusters}, for example ${example}:`,
   moreCauses: (count: number, critical: number) =>
@@ -163,10 +163,11 @@ const ZH: StatusTexts = {
     all === 0
       ? '此处没有备份任何集群。'
       : troubled === 0
-        ? `${formatCount(all)} 个集群均没有问题。`
+        ? `${formatCount(all)} 个集群均没有已知问题。`
         : `${formatCount(all)} 个集群中有 ${formatCount(troubled)} 个存在问题。`,
   oneLine: (verdict, restorable) => `${verdict}；可恢复：${restorable}`,
-  notShown: (troubled, others) => `未显示其他 ${formatCount(others)} 个集群，其中 ${formatCount(troubled)} 个有问题。`,
+  notShown: (troubled, others) =>
+    `未显示其他 ${formatCount(others)} 个集群，其中 ${formatCount(troubled)} 个有已知问题。`,
   notAmong: (cluster) => `此处没有名为 ${cluster} 的集群，因此显示全部集群。`,
   forExample: (clusters, example) => `${clusters}，以 ${example} 为例：`,
   moreCauses: (count, critical) => `另有 ${formatCount(count)} 个问题未显示，其中 ${formatCount(critical)} 个为严重。`,
