@@ -54,3 +54,10 @@ test('a network failure is not a TLS failure', () => {
     expect(isTlsText(failure(code, `connect ${code}`))).toBe(false);
   }
 });
+
+test('the advice of Node about its own flags is left out', () => {
+  const text =
+    'unable to verify the first certificate; if the root CA is installed locally, try running Node.js with --use-system-ca';
+  const { message } = tlsFailure('a', failure('UNABLE_TO_VERIFY_LEAF_SIGNATURE', text));
+  expect(message).toMatch(/specify the CA file \(unable to verify the first certificate\)$/);
+});

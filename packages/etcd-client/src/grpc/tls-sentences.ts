@@ -78,5 +78,6 @@ function shortTextOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, reason } = error as NodeJS.ErrnoException & { reason?: string };
   const text = error.message.includes(':error:') ? (reason ?? code ?? 'no reason given') : error.message;
-  return text.split('\n')[0]!.slice(0, 300);
+  // Node appends advice about its own flag --use-system-ca, which etcd-ops does not accept.
+  return text.split(/\n|; if the root CA is installed locally/)[0]!.slice(0, 300);
 }
