@@ -55,7 +55,7 @@ export const ETCD_ERROR_CODES = {
   },
   ETCD_WRONG_CLUSTER: {
     exit: 8,
-    cause: 'An endpoint belongs to another cluster.',
+    cause: 'An endpoint belongs to another cluster, or the members have formed separate clusters.',
     remedy: 'Specify only endpoints that belong to the same cluster.',
     retriable: false,
   },

@@ -51,7 +51,7 @@ export const ETCD_ZH = {
   ),
   ETCD_WRONG_CLUSTER: remote(
     'endpoints 不属于同一个集群',
-    '至少一个 endpoint 属于另一个集群。',
+    '至少一个 endpoint 属于另一个集群，或成员已分裂为多个集群。',
     '请只列出同一个集群的 endpoints。',
   ),
   ETCD_TIMEOUT: remote('etcd 未及时响应', 'etcd 在超时时间内没有响应。', '请检查 etcd 的负载与所设的超时。'),
