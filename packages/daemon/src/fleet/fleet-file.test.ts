@@ -177,7 +177,7 @@ describe('valid YAML that cannot be converted to data', () => {
   });
 
   test.each([
-    ['clusters: *nothing', '*nothing has no anchor before it'],
+    ['clusters: *nothing', 'the YAML alias *nothing has no anchor before it'],
     [
       'defaults: &x { snapshots: *x }\nclusters: [{ name: a }]',
       'a YAML alias is circular, because it is used inside the value that it refers to',

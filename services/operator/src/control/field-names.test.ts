@@ -36,6 +36,6 @@ test('a port that speaks TLS leads to etcd.tls', () => {
 
 test('the warnings of a plan name fields, and those without an id stay', () => {
   const sent = sendWarnings([new Warning('timesEncrypted', { key: 'k' })]);
-  expect(sentWarningsOn(say, sent)[0]).toContain('With encryption.identity, this time');
+  expect(sentWarningsOn(say, sent)[0]).toContain('With encryption.identity, the requested time');
   expect(sentWarningsOn(say, { warnings: sent.warnings })).toEqual(sent.warnings);
 });
