@@ -18,7 +18,8 @@ export interface CompiledChunk {
 /**
  * Writes V8's compiled code for the bundle's chunks into one cache file (see `PackIndex`), so that the next run starts faster. The command
  * does not fail if the cache cannot be written.
- * @param options `pack` is the previous cache. Chunks that only it contains are kept. With `isPartial`, the next run rewrites the cache.
+ * @param options `pack` is the previous cache file. Its code is carried over for the chunks that this run has not loaded. With `isPartial`,
+ * the next run rewrites the cache.
  */
 export function keepCode(
   path: string,

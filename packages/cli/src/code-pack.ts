@@ -59,7 +59,7 @@ export function openCodePack(path: string): CodePack | undefined {
 
 /**
  * Returns a function that reads parts of the file into a buffer. The buffer is reused, because allocating new memory takes longer than the
- * read itself. A long-running service does not keep the buffer for ever.
+ * read itself. The buffer is eventually released, so that it does not stay in the memory of a long-running service.
  */
 function readerOf(file: number): (position: number, length: number) => Buffer {
   let shared: WeakRef<Buffer> | undefined;

@@ -15,8 +15,8 @@ interface DiskCall {
 }
 
 /**
- * Runs a command that may write large files into the directories that its flags select. If those files need the disk space, the user's
- * cache of restored databases is deleted.
+ * Runs a command that may write large files into the directories that its flags select. If the disk has too little space for those files,
+ * the user's cache of restored databases is deleted to free some.
  */
 export async function sharingDisk<Result>(
   { flags, purpose }: Pick<Command, 'flags' | 'purpose'>,

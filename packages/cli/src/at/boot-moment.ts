@@ -63,9 +63,9 @@ export async function bootMoment(
 }
 
 /**
- * Plans the restore of exactly the revision that the command has already opened. The flags are not resolved again, because a relative time
- * or a deletion could resolve to a different revision by now. `fileOf` returns the path of the database if the source is a file or a data
- * directory.
+ * Plans the restore of exactly the revision that the command has already opened. The flags that selected this revision are not evaluated
+ * again, because a flag such as a relative time or "before this deletion" could select a different revision by now. `fileOf` returns the
+ * path of the database if the source is a file or a data directory.
  */
 export async function planOpenMoment(
   options: AtOptions,

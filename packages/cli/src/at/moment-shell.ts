@@ -92,8 +92,8 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
     await write('.zshrc', ['ZDOTDIR=$__etcd_ops_home', source('"$ZDOTDIR/.zshrc"'), ...reset, hook]);
     return { words: [shell], environment: { ...environment, ZDOTDIR: directory } };
   }
-  // Other shells have no hook before the prompt, and dash cannot list its functions, so the guard function cannot work there. These shells
-  // are therefore started without start-up files, and their `.` command is blocked.
+  // Other shells cannot run a function before each prompt, and dash cannot list its functions. So in these shells, nothing could remove
+  // settings that lead to the live cluster. These shells are therefore started without start-up files, and their `.` command is blocked.
   const refusal = ownText({
     en: 'etcd-ops: the file was not sourced, because it could connect this shell to the running cluster. Use bash, zsh or fish, or source it anyway with: command . FILE',
     zh: 'etcd-ops: 文件可能使此 shell 访问运行中的集群。请改用 bash、zsh 或 fish；若仍要读取，请执行：command . FILE',

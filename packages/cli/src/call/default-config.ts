@@ -1,11 +1,11 @@
 /**
  * Decides whether a call (one invocation of a command) uses the default configuration file, which `init` writes.
  *
- * `choose-cluster/known-cluster.ts` checks whether the call is for the cluster that the file describes. The same checks are used to match a
- * call to a cluster that a running daemon or fleet backs up, but the two matches have different effects. A daemon or fleet supplies only
- * the locations of etcd and the backups, after the options are validated. The file can supply any setting, such as encryption recipients,
- * retention or notification receivers. The file takes precedence over etcdctl's environment variables and over the settings of all daemons.
- * It also applies to commands that create a repository.
+ * `choose-cluster/known-cluster.ts` checks whether the call is for the cluster that the file describes. That module also checks whether the
+ * call is for a cluster that a running daemon or fleet backs up. The two kinds of match have different effects. A matching daemon or fleet
+ * supplies only the locations of etcd and the backups, and does so after the options are validated. A matching file can supply any setting,
+ * such as encryption recipients, retention or notification receivers. The file takes precedence over etcdctl's environment variables and
+ * over the settings of all daemons. The file also applies to commands that create a repository.
  */
 import { join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
@@ -47,8 +47,8 @@ export async function chooseDefaultFile(
   const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemon);
   const isOtherEtcd = otherEndpoints !== undefined;
   const isOtherBackups = namesOtherBackups(call, daemon) && !copiesIntoSaved(call, daemon);
-  // This command uses no backups unless the user specifies a cluster name or a bucket. Without either, a note that the file is unused would
-  // not help.
+  // This command accesses backups only if the user specifies a cluster name or a bucket. If the user specifies neither, there is no point
+  // in printing a note that the default configuration file is not used.
   const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
   if (lacksName && !isOtherBackups) return {};
   const correction = isOtherBackups
@@ -92,8 +92,8 @@ async function suggestSavedFlags(call: Call, daemon: CallOptions, needsEtcd: boo
 }
 
 /**
- * Checks a command that has no cluster name. Returns the flags to suggest if the user may mean another cluster, and undefined if the
- * default file applies.
+ * Handles a command that was run without a cluster name. If the user may mean a cluster other than the one in the default configuration
+ * file, returns the flags to suggest. Returns undefined if the default file applies.
  */
 function suggestClusterName(
   { settings }: Call,
@@ -103,16 +103,16 @@ function suggestClusterName(
   if (settings.has('clusterName')) return undefined;
   // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
   const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-  // If the command connects to a different etcd, do not suggest the saved cluster name. With that name, the different etcd would be backed
-  // up into the saved cluster's repository.
+  // If the command connects to an etcd other than the one in the configuration file, do not suggest the file's cluster name. With that
+  // name, the other etcd would be backed up into the wrong cluster's repository.
   if (isOtherEtcd && !isCompared) return [];
   const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
   return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
 }
 
 /**
- * Returns whether a saved setting must be ignored when the command connects to a different etcd. This applies to the endpoints and the
- * credentials, and also to the certificates if the other etcd uses plain HTTP.
+ * Returns whether a setting of the configuration file must be ignored because the command connects to a different etcd. The file's
+ * endpoints and credentials are then ignored. Its certificates are also ignored if the different etcd uses plain HTTP.
  */
 function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | undefined): boolean {
   if (otherEndpoints === undefined) return false;
@@ -133,8 +133,8 @@ export function followRecordOfHost({ saved }: Call, host: Host): void {
  * unreachable without them.
  */
 export function followNetworkOfService({ saved, options }: Call, host: Host): void {
-  // A local store needs no proxy, so the service must be using its proxy for the webhook. That proxy may be unable to reach the Kubernetes
-  // API server.
+  // A local backup directory needs no proxy, so the installed service must have its proxy setting only for sending webhooks. Do not apply
+  // that proxy here, because it may be unable to reach the Kubernetes API server.
   if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
   const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;
@@ -142,8 +142,8 @@ export function followNetworkOfService({ saved, options }: Call, host: Host): vo
 }
 
 /**
- * Returns whether the command copies into the store of the default file without specifying a server. An example is `copy --bucket OLD
- * --to-bucket NEW` after a move to a new bucket.
+ * Returns whether the command copies backups into the bucket of the default configuration file, without a flag that specifies the bucket's
+ * server. An example is `copy --bucket OLD --to-bucket NEW` after a move to a new bucket.
  */
 function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boolean {
   const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;

@@ -6,7 +6,10 @@ import { addressOf } from '../options/etcd-spec.ts';
 import { readRecordedEtcd } from '../store/recorded-etcd.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 
-/** Returns whether the saved ssh hosts must be ignored, because the given endpoints may belong to another cluster. Prints a note if so. */
+/**
+ * Returns whether the ssh hosts in the configuration file must be ignored, because the etcd endpoints that the user gave may belong to
+ * another cluster. Prints a note if the hosts are ignored.
+ */
 export async function hasForeignHosts({ options, settings, saved }: Call, host: Host): Promise<boolean> {
   const ssh = settings.get('ssh');
   const endpointsSource = settings.get('endpoints')?.source ?? 'file';

@@ -18,8 +18,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   if (writes === undefined || hasRecipients) return false;
   const place = options as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
-  // `init` saves a private key only for encrypted backups, so a saved key proves that the backups are encrypted. Someone with access to the
-  // store could forge the store's contents, but not this local setting.
+  // `init` saves a private key only for encrypted backups, so a key in the local configuration proves that the backups are encrypted. An
+  // attacker with access to the backup store could make the store look unencrypted, but could not change the local configuration.
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
   if (!isEncrypted && !hasKey) return false;
   if (options['once'] === true && (isRecorded || hasKey)) return true;

@@ -158,7 +158,7 @@ function describeAll(
   language: Language,
   { omitsCheck = false } = {},
 ): DescribedProblem[] {
-  // A remedy may suggest a command that starts a service. Such a command accepts no cluster name, so none is added.
+  // A suggested fix may contain a command that starts a service. Those commands accept no cluster name, so the name is not added to them.
   return problems.flatMap((problem) =>
     describeProblems(
       [problem],

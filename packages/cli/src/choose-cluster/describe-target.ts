@@ -91,7 +91,7 @@ function describeEtcd(options: Options, uses: Uses): LocalizedText {
       const { en, zh } = describeFleet(options);
       return { en: `the cluster${name} of ${en}`, zh: `${zh}中的集群${name}` };
     }
-    // The command uses the etcd endpoints that are recorded in the repository.
+    // The command uses the etcd endpoints that the backup repository has on record.
     if (uses.fleet === 'one-cluster') {
       const store = describeStore(options);
       return { en: `the cluster${name}, whose backups are in ${store}`, zh: `集群${name}（备份位于 ${store}）` };

@@ -17,9 +17,9 @@ import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 
 /**
- * Finds the daemon or fleet that may have captured changes for a repository and not yet uploaded them. If --bucket is given, a fleet is
- * used only if --nats is on the command line. A NATS address from an environment variable is then ignored, because the user may be
- * recovering from the loss of that server.
+ * Finds the daemon or fleet that may have received changes from etcd but not yet uploaded them to the given backup repository. If --bucket
+ * is given, a fleet is used only if --nats is on the command line. A NATS address from an environment variable is then ignored, because the
+ * user may be recovering from the loss of that NATS server.
  * @param given The options before `resolveTarget` completed them.
  */
 export async function findCapture(

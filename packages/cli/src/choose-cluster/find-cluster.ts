@@ -59,8 +59,8 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
-  // Some commands take a safety backup before they change etcd. For these commands, the etcd endpoints determine the repository. This keeps
-  // the safety backup out of the repository of a different etcd.
+  // Some commands take a safety backup before they change etcd. These commands choose the backup repository by the etcd endpoints, so that
+  // the safety backup is never written to the repository of a different etcd.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
   const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
@@ -86,9 +86,9 @@ export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>):
 }
 
 /**
- * Chooses between two sets of backups, and prints the choice. One set is in the default directory. The other belongs to a cluster that a
- * daemon or fleet backs up to another store. That cluster is returned if the default directory holds only stray safety backups of its etcd
- * (see `ownerOfStray`).
+ * Decides whether to use the backups in the default directory, or those of a cluster that a daemon or fleet backs up to another store.
+ * Prints the choice. Returns the daemon's or fleet's cluster if the default directory holds only safety backups that an old version
+ * misplaced there for that cluster (see `ownerOfStray`).
  */
 async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = search;
@@ -141,7 +141,7 @@ async function chooseAmongKnown(
   const needsEtcd = needsEndpoints(search);
   // `alone` means that the command works on the running cluster, independently of any backups.
   const areEndpointsEnough = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
-  // A known cluster can supply the credentials of a remote store, and the decryption key.
+  // The settings of a daemon, service or fleet can supply the credentials of a remote store, and the decryption key.
   const mayLackSecrets = uses.repository === 'finds' && (options['storageProvider'] !== 'Local' || hasStored);
   const mayNeedMore =
     mayLackSecrets || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
@@ -178,7 +178,10 @@ async function chooseAmongKnown(
   return {};
 }
 
-/** Keeps only the known clusters that match --endpoints, so that a command never uses one cluster's backups with another cluster's etcd. */
+/**
+ * Keeps only the clusters whose configured etcd matches --endpoints, so that a command never uses one cluster's backups with another
+ * cluster's etcd.
+ */
 async function filterByEndpoints(
   clusters: KnownCluster[],
   { options, uses }: ClusterSearch,
@@ -191,7 +194,8 @@ async function filterByEndpoints(
 }
 
 /**
- * Finds the repository in which to store a safety backup before a command changes etcd. It is used if the user gave only etcd endpoints.
+ * Finds the repository in which to store a safety backup before a command changes etcd. This function is called if the user gave only etcd
+ * endpoints.
  */
 export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Found> {
   const { options, isSet } = search;
@@ -234,7 +238,8 @@ async function knownFor(
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
   const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);
   if (!scope.withFleet || (!isSet('nats') && stateDir === undefined)) {
-    // The saved settings name the daemon's state directory, so the daemon is found even if it is not registered for this user.
+    // The configuration file specifies the daemon's state directory. With that directory, the daemon is found even if it is not in this
+    // user's list of daemons.
     return await listKnown(host, { ...scope, stateDir: stateDir ?? (options['daemonStateDir'] as string | undefined) });
   }
   return { clusters: await askFleet(isSet('nats') ? { options } : { stateDir }), isComplete: true };

@@ -47,8 +47,8 @@ export function namesOtherBackups(
   { options, settings }: Pick<Call, 'options' | 'settings'>,
   saved: CallOptions,
 ): boolean {
-  // The storage account is not compared. The user may pass it as a flag even though the configuration file has it only inside the
-  // credentials.
+  // The storage account is not compared. The configuration file may contain the account only as part of its credentials, so an account that
+  // the user passes as a flag would wrongly look different.
   const { storageProvider, bucket, storeFolder } = options;
   const differs = (key: string): boolean => settings.has(key) && options[key] !== saved[key];
   return (

@@ -82,8 +82,8 @@ function installedServices(folders: ServiceFolders): Source[] {
   };
   const [snapshot, up] = [join(folders.settings, 'snapshot.env'), join(folders.settings, 'clusters.yaml')];
   const sources: Source[] = [];
-  // Skip a service that has never run, which is the case if it has no state directory. The package installs the settings file on
-  // workstations, too.
+  // Skip a service that has never run, and therefore has no state directory. The settings file alone does not show that the service is
+  // used, because the package installs that file on workstations, too.
   const isUnused = !existsSync(folders.state) && !isReadable(snapshot);
   if (!isUnused && (existsSync(snapshot) || existsSync(join(folders.state, 'backups')))) {
     sources.push({ name: snapshot, read: async () => await (await load()).clusterOfSnapshotService(folders) });

@@ -58,7 +58,10 @@ export interface Target extends AsyncDisposable {
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
-/** Groups of related options. If the user sets one option of a group, none of that group's values is taken from a known cluster. */
+/**
+ * Groups of related options. If the user sets one option of a group, no option of that group is filled in from the settings of a daemon,
+ * service or fleet.
+ */
 const ETCD_GROUPS = [
   ['cacert', 'insecureSkipTlsVerify'],
   ['cert', 'key'],
@@ -156,7 +159,7 @@ async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText |
 /** Uses the etcd endpoints that are recorded in the repository, if nothing listens on etcd's default port on this machine. */
 async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Options> {
   const { options, uses, isSet } = search;
-  // The `recover` commands read the record themselves.
+  // The `recover` commands read the recorded etcd endpoints from the repository themselves.
   const isUnset = needsEndpoints(search) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
   if (!isUnset || !isSet('bucket') || isLeftToFleet(search) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
@@ -199,7 +202,7 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
   const hasOwnCredentials = STORE_CREDENTIALS.some(isSet) || (isSet('bucket') && hasStoreKeys());
   const known = {
     ...cluster?.store,
-    // The user's credentials must not be mixed with those of the known cluster.
+    // The store credentials that the user gave must not be mixed with those from the settings of the daemon, service or fleet.
     ...(hasOwnCredentials ? Object.fromEntries(STORE_CREDENTIALS.map((key) => [key, undefined])) : {}),
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
@@ -208,8 +211,8 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
   };
   const isUnset = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
-  // The command `cluster` gets only the state directory. Its store and name flags describe the cluster to add or remove, so they must not
-  // be filled in from another cluster.
+  // For `etcd-ops cluster`, only the state directory is filled in. That command's store and name flags describe the cluster to add or
+  // remove, so they must not be filled in from another cluster.
   const offered =
     uses.fleet === 'all-clusters' && (uses.repository ?? uses.etcd) === undefined
       ? { stateDir: known.stateDir }
@@ -247,7 +250,8 @@ async function withVariables(
   try {
     return await withEtcdctlVariables(options as Parameters<typeof withEtcdctlVariables>[0], context);
   } catch (error) {
-    // If the cluster is known or not needed, environment variables that name another cluster are ignored instead of causing an error.
+    // etcdctl's environment variables may point to another cluster. They are ignored, instead of causing an error, if the command's cluster
+    // has already been found or if the command can run without etcd.
     if (!(error instanceof UsageError) || (uses.etcd !== 'if-named' && known === undefined)) throw error;
     tell({
       en: 'Not used: ETCDCTL_ENDPOINTS, which names another cluster',
@@ -257,7 +261,10 @@ async function withVariables(
   }
 }
 
-/** Adds a known cluster's etcd settings. Certificates and passwords are used only for that cluster, and only if their files exist here. */
+/**
+ * Adds the etcd settings with which a daemon, service or fleet backs up the cluster `known`. Certificates and passwords are used only for
+ * that cluster, and only if their files exist on this machine.
+ */
 function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: ClusterSearch): Options {
   if (known === undefined || (uses.etcd === 'if-named' && options['endpoints'] === undefined)) return options;
   const { etcd } = known;

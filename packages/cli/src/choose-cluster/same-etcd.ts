@@ -34,9 +34,9 @@ export async function repositoriesOf<One extends Repository>(
 }
 
 /**
- * Returns the cluster to which the stray backups in a directory belong. Versions up to 0.4 wrote safety backups into the default directory
- * instead of the cluster's store, and those backups are called stray. A repository that was copied into the directory is not stray. A
- * copied repository can be recognised because it records a different location.
+ * Returns the cluster to which the stray backups in a directory belong. Stray backups are safety backups that versions up to 0.4 wrote into
+ * the default directory instead of the cluster's store. A repository that was copied into the directory is not stray. Such a copy is
+ * recognised because the location recorded in it differs from the directory.
  */
 export async function ownerOfStray(
   folder: Repository,

@@ -25,8 +25,8 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const found = await readInventory(store, options.clusterName, { signal });
-  // An earlier run may have uploaded its full snapshot, and then failed to copy the host files (such as certificates) next to it. That copy
-  // is completed first.
+  // An earlier run may have uploaded its full snapshot, and then failed to copy the host files (such as certificates) next to it. Copy
+  // those missing host files first.
   const all = (await completeHostFiles(store, found))
     ? await readInventory(store, options.clusterName, { signal })
     : found;

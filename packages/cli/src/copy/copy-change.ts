@@ -11,10 +11,10 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
 /**
- * Copies a change to the off-site store immediately, because there may be no daemon to copy it later. The change is a new backup, or the
- * addition or removal of a pin (a marker that protects a backup from deletion).
- * @throws EtcdOpsError if copying a backup fails. A failure to copy a pin causes only a warning, because repeating the command would create
- * a second pin.
+ * Copies what a command has just changed in the backup store to the off-site store. This is done immediately, because there may be no
+ * daemon to do it later. The change is a new backup, or the addition or removal of a pin (a marker that protects a backup from deletion).
+ * @throws EtcdOpsError if copying a backup fails. A failure to copy a pin causes only a warning. After an error, the user might repeat the
+ * command, which would create a second pin.
  */
 export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, given: CallOptions): Promise<void> {
   const options = given as ChosenStoreOptions;

@@ -9,7 +9,7 @@ import { reachFlags } from '../output/reach-flags.ts';
  * `hasKey` says whether the daemon has a private key that decrypts the backups.
  */
 export function daemonReach({ store, encryption }: ClusterSpec, hasKey: boolean): CommandContext {
-  // The suggested command in a problem report already has --cluster-name, so that flag is omitted here.
+  // The commands that a problem report suggests already include --cluster-name, so that flag is not added again here.
   const flags = (command: readonly string[]): string[] =>
     reachFlags([...command, '--cluster-name']).map((word, index, words) =>
       words[index - 1] === '--bucket' && store.provider === 'Local' ? resolve(store.bucket) : word,

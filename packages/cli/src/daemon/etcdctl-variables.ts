@@ -50,9 +50,10 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
 ): Promise<Options> {
   const found = variablesFor(options, environment, withUser);
   if (Object.keys(found).length === 0) return options;
-  // The store is not read if the variables name only the default endpoint, because a daemon must start while its store is unreachable.
+  // If the environment variables name only etcd's default endpoint, they are not checked against the backup store. The check is skipped
+  // because a daemon must be able to start while its store is unreachable.
   if (isDefault(found)) return { ...options, ...found };
-  // With --destination, --store-as-of applies to the destination. The primary store may not have versioning enabled.
+  // With --destination, --store-as-of applies only to that secondary store, because the primary store may not have versioning enabled.
   await using store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
   const { used, reason } = await selectCompatibleValues(store, options, found);
   const taken = namesOf(Object.keys(used));
@@ -64,8 +65,8 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
 }
 
 /**
- * Works like `withEtcdctlVariables`, but for a command that uses no repository. Without a repository there is no record of the cluster's
- * endpoints, so the variables are used without comparison.
+ * Works like `withEtcdctlVariables`, but for a command that uses no backup repository. Without a repository there is no record of the
+ * cluster's endpoints to compare with, so etcdctl's environment variables are used unchecked.
  * @throws UsageError for a variable that cannot be read.
  */
 export function withEtcdctlReach<Options extends ConnectionOptions>(

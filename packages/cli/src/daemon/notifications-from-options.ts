@@ -23,8 +23,8 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 /**
  * Builds the notification settings from the flags, or returns undefined if none is given. It reads the files that the flags refer to
  * immediately, so that a mistake is reported at startup and not at the first alert.
- * @param onAmbiguous If given, this callback receives the error about an ambiguous URL file. The error is then not thrown, so that a daemon
- * still starts after an upgrade.
+ * @param onAmbiguous If given, this callback is called, and no error is thrown, when a URL file has more text after the URL. Versions up to
+ * 0.5 accepted such a file, and a daemon must still start after an upgrade.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */
 export async function notificationsFromOptions(

@@ -67,8 +67,8 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
   if (once) {
-    // The check for outdated encryption keys is skipped with --allow-stale. That flag is for a cluster without a quorum, where any backup
-    // is urgent.
+    // The check for outdated encryption keys is skipped with --allow-stale. That flag is meant for a cluster that has lost its quorum,
+    // where it is urgent to get any backup at all.
     if (cluster.snapshots.allowStale !== true) await requireCurrentHostKeys(options);
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });

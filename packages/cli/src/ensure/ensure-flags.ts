@@ -39,8 +39,8 @@ export const ensureFlags = {
     en: 'revision to restore if a restore is needed; must be the same for all members',
     zh: '需要恢复时使用的 revision：所有成员必须相同',
   }),
-  // These flags are accepted only on the command line. Otherwise an environment variable that was set for `restore` could make an
-  // unattended start restore an older state.
+  // These flags are accepted only on the command line. Otherwise an environment variable that was meant for `etcd-ops restore` could make
+  // `ensure`, which runs unattended, restore a past state instead of the latest backup.
   snapshot: { ...momentFlags.snapshot, conflicts: ['revision', 'timeline'], lineOnly: true },
   timeline: momentFlags.timeline,
   ...changeFlags,

@@ -58,7 +58,8 @@ export function explainFleetPaths(
   const flags = absent.map((key) => `--${flagName(key)}`);
   const paths = absent.map(pathOf);
   return EtcdOpsError.relayed(error.code, {
-    // The message must not say that there are no backups, because they may exist where the services run.
+    // The message must not say that there are no backups, because the backup directory may exist on the hosts that run the fleet's
+    // services.
     message: absent.includes('bucket')
       ? { en: 'The backups are not on this machine', zh: '备份不在本机上' }
       : error.message,

@@ -9,7 +9,10 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
 import { pinFlags } from '../options/pin-options.ts';
 
-/** `etcd-ops backup`: finds the cluster in the same way as `status`, runs `snapshot --once`, and pins the result if requested. */
+/**
+ * `etcd-ops backup`: finds the cluster in the same way as `status`, and runs `snapshot --once`. On request, it also pins the new snapshot,
+ * which protects it from deletion.
+ */
 export const backupCommand = defineCommand({
   name: 'backup',
   aliasOf: 'snapshot',

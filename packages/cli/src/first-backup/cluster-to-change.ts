@@ -33,9 +33,9 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 
 /**
  * Returns the configuration of a cluster that a command is about to back up and then change, as `recover` and `members remove` do. This
- * safety backup must have the same settings as the daemon's backups. The settings therefore come from the fleet (--nats) or from the
- * daemon's record in the repository, and flags override them. The record could be forged, so it is not trusted to select the encryption
- * recipients or the server that receives a password.
+ * safety backup must have the same settings as the daemon's backups. The settings therefore come from the fleet (--nats), or from the copy
+ * of its settings that the daemon saved in the repository. Flags override these settings. An attacker could forge the copy in the
+ * repository, so that copy is not trusted to select the encryption recipients or the server that receives a password.
  * @throws EtcdOpsError of the store or of NATS, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
@@ -110,8 +110,8 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
 }
 
 /**
- * Opens the store for one read. With --store-as-of, the store is read as it was at that time, because the cluster's recorded settings may
- * have been forged later.
+ * Opens the store for one read. With --store-as-of, the store is read as it was at the given time, because an attacker may since have
+ * forged the cluster settings that are saved in the store.
  */
 async function withStore<Result>(
   place: ClusterSpec['store'],
@@ -123,9 +123,9 @@ async function withStore<Result>(
 }
 
 /**
- * Reads the settings that are recorded in the repository. A forged record could name any local file as the password file, and send its
- * content to any server. The recorded etcd login is therefore used only if the user has specified the server or its CA. If the login is
- * ignored and etcd requires one, the user sees etcd's authentication error.
+ * Reads the cluster settings that are saved in the repository. Forged settings could name any local file as the password file, and make
+ * this command send the file's content to any server. The saved etcd login is therefore used only if the user has specified the etcd server
+ * or its CA. If the login is ignored and etcd requires one, the user sees etcd's authentication error.
  */
 async function readRecordedSpec(
   place: ClusterSpec['store'],

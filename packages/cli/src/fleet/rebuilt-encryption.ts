@@ -5,8 +5,8 @@ import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.
 
 /**
  * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. `named` holds the public keys that the user specified.
- * The cluster uses those that also appear in its saved configuration. If none appears there, it uses all of `named`. If the user specified
- * no keys, the saved recipients are compared with the recipients of the newest full snapshot, but not restricted.
+ * The cluster gets the keys that are both in `named` and in its saved configuration. If no key is in both, the cluster gets all of `named`.
+ * If the user specified no keys, the saved recipients are compared with the recipients of the newest full snapshot, but not restricted.
  */
 export async function withCheckedRecipients(
   store: ObjectStore,

@@ -59,15 +59,15 @@ export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
   try {
     const { config, prune, preset, unattended } = options;
-    // An empty list of clusters only creates the streams. With --prune, an empty list would stop all backups. That is probably a mistake,
-    // so it is refused.
+    // A file with no clusters only creates the NATS streams. With --prune, however, such a file would stop all backups. That is probably a
+    // mistake, so it is refused.
     const read = () => readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
     if (options.check) await reportCheck(await read(), options.output);
     else if (options.whenEmpty && !options.plan) await applyWhenEmpty(options, read);
     else await applyFile(options, await read());
   } catch (error) {
     if (options.unattended && !options.check && !options.plan) {
-      // If NATS is unreachable, the failure cannot be recorded either. The error from recording must not hide the original error.
+      // If NATS is unreachable, saving the failure in NATS fails too. That second error must not hide the original error.
       await orError(() => recordApplyFailure(options, { file: options.config, message: describeMistakes(error) }));
     }
     throw error;

@@ -124,7 +124,8 @@ const STEPS: Record<InitStep, Step> = {
   'host-files': {
     en: 'Waiting for the control-plane files to be uploaded',
     zh: '正在等待控制平面的文件上传完成',
-    // If no service is started, the step `backup` has already uploaded the control-plane files.
+    // This step waits for the service to upload the control-plane files. It is skipped if no service is started, because the step `backup`
+    // has then already uploaded those files.
     isDue: ({ draft, service }) => service?.isStarted === true && draft.has('sealedFiles'),
     run: awaitHostFiles,
   },
@@ -171,7 +172,8 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
 
 /** Takes a backup, and retries while the repository is in use. Hosts that are set up in parallel can only back up one at a time. */
 async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<void> {
-  // The encryption recipients are passed explicitly, because the store still records the old recipients that this run of `init` replaces.
+  // Pass the new encryption recipients explicitly. The settings saved in the store still list the old recipients, which this run of `init`
+  // is replacing.
   const recipients =
     plan.draft.values.get('encryptionRecipients')?.flatMap((one) => ['--encryption-recipients', one]) ?? [];
   for (let tries = 1; ; tries++) {

@@ -70,7 +70,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     wasReady ||= isReady;
     const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find((one) => one.failure)?.failure;
     failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(place, startedAtMs));
-    // If the health request timed out, the service may still have its error, so the failure is not reset.
+    // If the health request timed out, the service may still be failing. So the failure seen in earlier polls is not forgotten.
     if (services !== undefined && lasting.note(failure)) throw cannotBackUp(failure!);
 
     const waitedMs = monotonicMs() - beganMs;
@@ -102,8 +102,8 @@ export class LastingFailure {
 }
 
 function lastingMs(code: string): number {
-  // Allow more time for this error. If the daemon suspects that its host is a clone, it gives the original host time to boot before it
-  // starts backing up.
+  // Allow more time for this error. A daemon that suspects that it runs on a clone of another host does not back up at once. It first waits
+  // long enough for the original host to boot.
   if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
   const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
   return LASTING_MS[isFinal ? 'final' : 'retriable'];

@@ -152,8 +152,8 @@ async function checkBackupsMatch(
   );
   const newest = newestFullOf(await readInventory(store, name));
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
-  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster ID. This must be checked before the
-  // daemon's activity, because the lost cluster's daemon still appears active for a few minutes after a recovery.
+  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster ID. Check for a recovery before
+  // checking whether another daemon is active. The daemon of the lost cluster still appears active for a few minutes after a recovery.
   const recovered = await readRecoveredIds();
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;

@@ -124,6 +124,7 @@ async function chooseRecipients(
   }
   const all = draft.values.get('encryptionRecipients') ?? [];
   const held = (await identitiesOf(await draft.options()))?.recipients;
-  // A host without a key reads from the bucket which of the recipients are recovery keys.
+  // The recovery keys are the recipients whose private key this host does not hold. A host that holds no private key cannot tell that way,
+  // so it uses the list of recovery keys in the bucket.
   return all.filter((one) => (held === undefined ? [...recorded, ...earlier].includes(one) : !held.includes(one)));
 }

@@ -87,8 +87,8 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
 
 /**
  * Obtains the keys and recipients that this machine needs for existing backups. Returns the secrets that the other hosts have shared
- * through the bucket. If those secrets include the daemon's encryption key, the recovery key is not saved on this machine. It is then used
- * only to decrypt and authenticate the secrets.
+ * through the bucket. If those secrets include the daemon's encryption key, the user's recovery key is not saved on this machine. The
+ * recovery key is then used only to decrypt and authenticate the secrets.
  * @throws EtcdOpsError IDENTITY_MISSING if the key cannot decrypt the newest backup; USAGE if a host cannot determine the recipients.
  */
 export async function obtainKey(
@@ -121,8 +121,8 @@ export async function obtainKey(
 
   adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  // Another host may have written the newest backup without encrypting it to this host's key, because it could not verify that key. Accept
-  // the backup if it is encrypted to the recovery key that this host uses.
+  // Another host may have been unable to verify this host's public key, and so did not encrypt the newest backup to it. Accept that backup
+  // anyway if it is encrypted to the recovery key that this host uses.
   const ownError =
     own &&
     (await checkKey(
@@ -174,8 +174,8 @@ export async function obtainKey(
 }
 
 /**
- * Warns and returns true if this host's key cannot decrypt the newest backup. That happens if another host wrote the backup and left this
- * host's key out of the recipients, because it could not verify the key.
+ * Warns and returns true if this host's key cannot decrypt the newest backup. That happens if the host that wrote the backup could not
+ * verify this host's public key, and therefore left that key out of the recipients.
  */
 export async function warnIfLockedOut(
   { draft, warnings }: InitContext,

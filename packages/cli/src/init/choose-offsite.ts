@@ -17,8 +17,8 @@ import { takeCredentials, textOf } from './shell-credentials.ts';
 
 /**
  * Completes the settings of the off-site store. Its address comes from a flag, from the existing configuration file, or from the
- * authenticated secrets of the other hosts. `cluster.json` also lists copy destinations, but that file could be forged. It is used only to
- * detect that this host is missing an off-site address.
+ * authenticated secrets that the other hosts share through the bucket. The bucket's `cluster.json` also lists off-site stores, but an
+ * attacker could forge that file. `cluster.json` is therefore used only to detect that this host is missing an off-site address.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function chooseOffsite(
@@ -87,8 +87,8 @@ export async function chooseOffsite(
 }
 
 /**
- * Saves the connection settings of a new off-site store from this shell, or prompts for them. Returns false if no separate credentials were
- * found for the off-site store.
+ * Saves the connection settings of a new off-site store. The settings are taken from the environment variables of the user's shell, or are
+ * prompted for. Returns false if no separate credentials were found for the off-site store.
  */
 async function chooseConnection(
   context: InitContext,
@@ -99,7 +99,7 @@ async function chooseConnection(
   const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
   if (place === undefined || place.provider === 'Local') return true;
   const ofShell = await readStoreEnvironment(place.provider, environment);
-  // If both stores have the same provider, the environment variables belong to the primary store.
+  // If the primary and the off-site store have the same provider, that provider's environment variables belong to the primary store.
   const found = place.provider === options.storageProvider ? undefined : ofShell;
   const renewal = found ?? (hadSameKeys(draft) ? { ...ofShell, endpoint: undefined, region: undefined } : undefined);
   if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);

@@ -18,7 +18,7 @@ export async function readOwnRecipients(draft: SettingsDraft): Promise<readonly 
 
 /**
  * Sets the encryption recipients of a host that joins existing backups. The recipients in the host's settings are used if there are any.
- * Otherwise `confirmed` is used, the recipients from the bucket that could be verified.
+ * Otherwise `confirmed` is used, which lists the recipients that are recorded in the bucket and could be verified.
  * @throws EtcdOpsError USAGE if no recipient remains, or if the host's settings are missing a confirmed recipient.
  */
 export async function chooseRecipients(
@@ -40,8 +40,8 @@ export async function chooseRecipients(
   } else if (!draft.has('encryptionRecipientsFile')) {
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
     const lockedOut = missing.filter((one) => !held.includes(one));
-    // If the secrets that the hosts share are not authenticated (they have no MAC), `confirmed` omits the key of the host that was set up
-    // first. That host must be allowed to keep its key anyway.
+    // The hosts share secrets through the bucket. If these secrets are not authenticated (they have no MAC), the list of confirmed
+    // recipients omits the key of the host that was set up first. That first host must be allowed to keep its key anyway.
     const isOutdated = (options.isAuthentic === true ? missing : lockedOut).length > 0;
     if (isOutdated && given.overwrite) recipients = [...confirmed];
     else if (lockedOut.length > 0) throw lacksRecipients(lockedOut);

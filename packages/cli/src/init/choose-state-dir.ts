@@ -30,9 +30,9 @@ interface StatePlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Chooses a state directory on this machine. With a local store, the default state directory is inside the store. There it would expose
- * etcd's data in plain text, and several hosts would share it. Returns the default directory if this host's state has to be moved out of
- * it.
+ * Chooses a state directory on this machine. With a local store, the default state directory is inside the backup directory. That location
+ * would expose etcd's data in plain text, and several hosts would share it. If this host's existing state has to be moved out of the backup
+ * directory, returns the old location.
  */
 export async function chooseStateDir(
   { draft, environment }: InitContext,

@@ -16,8 +16,8 @@ const SWITCHES = [
 
 /**
  * Adds the shell's environment variables that the daemon needs to the settings that `init` will save. The values may be personal to the
- * user, so they are treated like credentials. They are not added to an existing service if this run of `init` also changes other settings.
- * A saved value is replaced only with --overwrite.
+ * user, so they are treated like credentials. If the service already exists, the variables are added only by a run of `init` that changes
+ * no other setting. A saved value is replaced only with --overwrite.
  */
 export function chooseVariables(context: InitContext): void {
   const { given, draft, environment, unitEnvironment = {} } = context;
@@ -44,8 +44,9 @@ export function chooseVariables(context: InitContext): void {
 }
 
 /**
- * Saves the shell's region variables for a store without a saved region. The region is not saved as a setting, because a custom endpoint
- * may reject it. As an environment variable, it is only a fallback for the store's client.
+ * Saves the shell's environment variables that specify a cloud region, if a store has no saved region. The region is not saved as a setting
+ * of the store, because a custom endpoint may reject an explicit region. The store's client uses the environment variable only as a
+ * fallback.
  */
 export function chooseRegionVariables(context: InitContext, stores: readonly (StoreSpec | undefined)[]): void {
   const { draft, environment, unitEnvironment = {} } = context;

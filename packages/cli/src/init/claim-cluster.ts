@@ -19,8 +19,8 @@ import { parseSettings } from './settings-draft.ts';
 import { withSharedSecrets } from './shared-secrets.ts';
 
 /**
- * How long to wait before reading the cluster's record back, so that a competing host's write can finish. It applies to stores without
- * conditional puts.
+ * How long to wait between writing the cluster's record to the bucket and reading it back, so that a competing host's write can finish. The
+ * wait applies only to stores that do not support conditional writes.
  */
 const SETTLE_MS = 3_000;
 

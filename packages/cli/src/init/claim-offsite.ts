@@ -34,9 +34,9 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Prevents a recovery drill from writing to production's off-site copy, whether the drill uses that copy as its primary or its off-site
- * store. A host that really replaces production takes over the off-site copy by writing copy receipts, which record the most recent copy
- * operation. Returns the receipts to write, as a map from object key in the primary store to receipt.
+ * Protects production's off-site copy during `init`. A host that only runs a recovery drill must not write to that copy, neither as its
+ * primary store nor as its off-site store. A host that really replaces production takes over the off-site copy by writing copy receipts,
+ * which record the most recent copy operation. Returns the receipts to write, as a map from object key in the primary store to receipt.
  * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
@@ -60,7 +60,7 @@ export async function planTakeover(
     receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
   }
   if (offsite === undefined) return receipts;
-  // The endpoint in the shell's environment may belong to the primary store.
+  // Ignore a store endpoint in the shell's environment variables, because it may belong to the primary store and not to the off-site store.
   using _variables = replaceVariables(plannedEnvironment(context), isEndpointVariable);
   await using target = await openGivenStore(offsite.store);
   if (!(await hasBackup(target, cluster, signal))) return receipts;
@@ -71,8 +71,8 @@ export async function planTakeover(
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
   } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
   if (!followsOther(found, ownHost)) {
-    // The receipt, which records the most recent off-site copy, may match even if this is not production's primary store. A duplicate of
-    // production's store holds an identical receipt until production copies again.
+    // A matching copy receipt (the record of the most recent off-site copy) does not prove that this is production's primary store. A
+    // duplicate of that store holds an identical receipt until production makes its next off-site copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {

@@ -17,8 +17,8 @@ const SUGGESTED_FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/re
 
 /**
  * When `init` runs in a container, checks whether keys or local backups would be written to paths that are deleted with the container. The
- * function throws if it runs in the etcd-ops image, and a new recovery key or the backups would be lost as soon as `init` exits. In all
- * other cases it only warns.
+ * function throws if two conditions hold: the container uses the etcd-ops image, and a new recovery key or the backups would be lost as
+ * soon as `init` exits. In all other cases it only warns.
  * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(
@@ -54,7 +54,10 @@ export function refuseEphemeralPaths(
   warnings.push({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
 }
 
-/** Returns whether the container exits with this command. After `docker exec`, or within a script, the keys can still be copied out. */
+/**
+ * Returns whether the container exits when this command ends. If the command runs through `docker exec` or within a script, the container
+ * keeps running, and the user can still copy the keys out of it.
+ */
 function isContainerMainProcess(environment: InitContext['environment']): boolean {
   const path = systemPath('/proc/1/cmdline', environment);
   return process.pid === 1 || !existsSync(path) || readFileSync(path, 'utf8').split('\0').includes('init', 1);

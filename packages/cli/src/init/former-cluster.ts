@@ -44,7 +44,8 @@ export function leaveFormerCluster(
   }
   const keyFile = draft.secretPath('identityFile');
   if (stored !== undefined || !existsSync(keyFile)) return;
-  // The whole key file is shared with other hosts, so the previous cluster's keys are moved to a separate file.
+  // `init` shares the whole key file with the other hosts of the new cluster. The previous cluster's keys must not be shared with them, so
+  // those keys are moved to a separate file.
   const aside = `${keyFile}-of-${encodeClusterName(former)}`;
   draft.secrets.set(
     aside,

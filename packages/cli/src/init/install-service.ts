@@ -86,9 +86,9 @@ function findUnits(config: string): string | LocalizedText {
 }
 
 /**
- * Adapts a packaged systemd unit so that it starts the etcd-ops launcher through `env`. Under SELinux, Node cannot run in systemd's domain.
- * A service leaves that domain only by executing a file that is labelled as a program, which `env` is. The launcher may not be: npm's
- * directories are labelled as libraries, and an unpacked archive can have any label.
+ * Adapts a packaged systemd unit so that it starts the etcd-ops launcher script through `env`. Under SELinux, a service starts in systemd's
+ * security domain, where Node cannot run. The service leaves that domain only by executing a file that SELinux labels as a program. `env`
+ * has that label, but the launcher script may not: npm's directories are labelled as libraries, and an unpacked archive can have any label.
  */
 export function unitToInstall(packaged: string): string {
   return HEADING + packaged.replace(/^ExecStart=(?=etcd-ops )/m, 'SyslogIdentifier=etcd-ops\nExecStart=/usr/bin/env ');
@@ -100,7 +100,7 @@ export async function installService(unitSource: string): Promise<Pick<PackagedS
     const home = ['--no-create-home', '--home-dir', SERVICE_FOLDERS.state];
     runProgram('useradd', '--system', '--user-group', ...home, '--shell', '/usr/sbin/nologin', USER);
   }
-  // The main unit sorts last by name, so it is installed last. The service is therefore detected as installed only when all units exist.
+  // The main unit sorts last by name, so it is installed last. An interrupted installation is therefore never mistaken for a complete one.
   for (const name of readdirSync(unitSource)
     .filter((one) => UNIT_NAMES.test(one))
     .toSorted()) {

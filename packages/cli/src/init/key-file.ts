@@ -7,8 +7,8 @@ export interface KeyFileUpdate {
   cluster: string;
   added?: readonly (Identities | undefined)[];
   /**
-   * The public keys that are verified, and may be used to encrypt. The file may have other keys, from before a key rotation or from an
-   * unauthenticated record. Those are used only to decrypt.
+   * The public keys that are verified, and may be used to encrypt. The key file may contain other keys, which date from before a key
+   * rotation or come from an unauthenticated record in the bucket. Those other keys are used only to decrypt.
    */
   confirmed: readonly string[];
   recoveryKey?: Identities | undefined;

@@ -17,8 +17,8 @@ export const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
 /** The directories in which systemd looks for a command without a path: systemd.service(5), "Command lines". */
 export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
 /**
- * Returns the lines for snapshot.env that point the service to the configuration file. They also clear ETCD_OPS_BUCKET, which the unit
- * sets, because an environment variable would override the file.
+ * Returns the lines for snapshot.env that point the service to the configuration file. The lines also clear ETCD_OPS_BUCKET. The systemd
+ * unit sets that variable, and it would otherwise override the bucket in the configuration file.
  */
 const configPointer = (config: string): string =>
   `\n# The settings are in this file, which \`etcd-ops init\` wrote.\nETCD_OPS_CONFIG=${config}\nETCD_OPS_BUCKET=\n`;
@@ -51,8 +51,8 @@ export function findPackagedService(): PackagedService | undefined {
     const isPath = !/bucket$/i.test(named.key) && named.flag.completes !== undefined;
     if (text !== undefined) settings.set(named.key, [isPath ? resolve(SERVICE_FOLDERS.state, text) : text]);
   }
-  // Ignore the preset that the package sets by default. It must not override the retention policy that other hosts already use for these
-  // backups.
+  // Ignore the retention preset that the Debian or RPM package sets by default. It must not override the retention policy that other hosts
+  // already use for these backups.
   if (!settings.has('bucket') && variables['ETCD_OPS_PRESET'] === 'recommended') settings.delete('preset');
   return { uid, gid, variables, settings };
 }

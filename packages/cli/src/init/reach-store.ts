@@ -107,8 +107,8 @@ function explainRefusal(
 /** Adopts the server-side encryption setting of the other hosts, because the bucket's policy may reject every write without it. */
 export async function adoptSse({ draft }: InitContext, reached: ReachedStore, recorded?: StoreSpec): Promise<void> {
   if (recorded === undefined || recorded.provider === 'Local' || recorded.sse === undefined) return;
-  // If this store is a copy of another store, the recorded settings describe the original. Their server-side encryption does not apply
-  // here.
+  // If this store is a copy of another store, the settings recorded in it describe the original store. The original's server-side
+  // encryption does not apply to the copy.
   const { provider, bucket } = reached.storeSpec;
   if (draft.has('storeSse') || recorded.provider !== provider || recorded.bucket !== bucket) return;
   draft.set('storeSse', recorded.sse.mode);
@@ -189,7 +189,7 @@ async function listClusters({ draft }: InitContext): Promise<ReachedStore> {
   if (own?.denial !== undefined) {
     throw own.denial;
   }
-  // Skip the folders that may not be read. In a shared bucket, a daemon's IAM policy allows access only to the directory of its own
+  // Skip the folders to which access is denied. In a shared bucket, a daemon's IAM policy allows access only to the directory of its own
   // cluster.
   const clusters = folders.filter(({ denial }) => denial === undefined);
   const isUnknown = clusters.length === 0 && !draft.has('clusterName');

@@ -21,8 +21,8 @@ import type { InitContext } from './init-context.ts';
 
 const POLL_MS = 2_000;
 /**
- * A daemon regularly renews its record in the repository. A busy host may take this many times the usual interval before it is considered
- * lost.
+ * A daemon regularly renews its record in the repository. On a busy host the renewal may be late. The daemon is considered lost only after
+ * the usual interval multiplied by this factor.
  */
 const LATE_RENEWAL = 1.5;
 /**
@@ -82,8 +82,8 @@ export async function refuseRehearsal(
 }
 
 /**
- * Returns how old a daemon's record in the repository can be if its cluster is still running. Within that time, the daemon or its
- * replacement must write a new record.
+ * Returns the maximum age that a daemon's record in the repository can reach while its cluster is still running. Within that time, the
+ * daemon or its replacement must write a new record.
  */
 function longestSilenceMs(
   record: WriterRecord,
@@ -91,8 +91,8 @@ function longestSilenceMs(
 ): number {
   const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
   const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
-  // No replacement daemon is expected in two cases. If the record is not the newest, its daemon has already been replaced. If the record
-  // belongs to this host's stopped daemon, `init` itself is replacing that daemon.
+  // In two cases, there is no need to wait for a replacement daemon to appear. If another daemon has written a newer record, the
+  // replacement has already happened. If the record belongs to this host's stopped daemon, `init` itself is replacing that daemon.
   if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;
   if (record.state !== 'ended') return Math.max(lateMs, dueMs + SUCCESSOR_MS);
   return isPossibleOriginal(record) ? SUCCESSOR_MS : 0;

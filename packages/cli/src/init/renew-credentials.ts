@@ -1,9 +1,9 @@
 /**
  * When `init` runs again, the shell may have credentials that differ from the saved ones. The shell's credentials may be a rotated access
  * key, or just the user's personal credentials. They therefore replace the saved credentials only if the user confirms, and only if they
- * give equal read and write access to the store. --overwrite is not always enough to confirm, because every change of a setting needs that
- * flag. The flag confirms new credentials only if the command changes no other setting, or switches to a different store. Without
- * confirmation, `init` continues with the saved credentials, and prints the reason.
+ * give the same read and write access to the store. --overwrite alone is not always a confirmation, because the user may have passed it to
+ * change some other setting. --overwrite confirms new credentials only if the command changes no other setting, or switches to a different
+ * store. Without confirmation, `init` continues with the saved credentials, and prints the reason.
  */
 import { resolve } from 'node:path';
 import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
@@ -104,8 +104,8 @@ function whyUnfit(
   { variable, path, keys, profile = 'default', isTemporary }: StoreEnvironment,
 ): LocalizedText | undefined {
   const fileFlag = `--${of}-credentials-file FILE`;
-  // Ignore a key that comes from snapshot.env. After a key rotation, that file still contains the original access key, which must not
-  // replace the newer saved key.
+  // Ignore an access key that comes from the service's environment file, snapshot.env. After the access key has been rotated, that file
+  // still contains the original key, which must not replace the newer saved key.
   if (variable !== undefined && serviceVariables[variable] === environment[variable]) {
     return {
       en: `remove them from snapshot.env, or pass them with ${fileFlag} --overwrite`,
@@ -143,12 +143,13 @@ async function tryCredentials(
   const unrelated = findUnrelatedChanges(context, of);
   const isWanted = (given.overwrite && unrelated.length === 0) || (await isConfirmed(context, question));
   if (!isWanted && unrelated.length > 0) return needsOwnCall(unrelated);
-  // If the saved credentials no longer work, the plan shows the replacement, which then needs confirmation like any other change.
+  // If the saved credentials no longer work, `init` proposes the new credentials in its plan. The user then confirms them like any other
+  // change.
   if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return needs('--overwrite');
   const changed = draft.copy();
   takeCredentials(changed, of, found);
   for (const [index, offered] of (await storesOf(changed, of)).entries()) {
-    // Only a host writes to the off-site copy.
+    // Only an etcd host writes to the off-site copy. A workstation does not.
     const isWritten = (of === 'store' && index === 0) || draft.earlier.has('standby');
     const lost = await findLostAccess(saved[index]!, offered, {
       cluster,

@@ -78,7 +78,8 @@ export async function rotateKeys(
       zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
     });
   }
-  // If this host had no private key, read the keys that another host has shared through the bucket. Those earlier keys must be kept.
+  // If this host had no private key, read the old keys that another host has shared through the bucket. The old keys must be kept to
+  // decrypt existing backups.
   const secrets = draft.has('identityFile')
     ? undefined
     : await openHostSecrets(await readClusterRecord(store, name), { cluster: name, key: recoveryKey });

@@ -7,8 +7,9 @@ import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
- * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root can write there, and could replace a
- * file later. The service therefore gets a one-time copy of a file in these paths, and the copy is never refreshed.
+ * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. The service gets a copy of any file that it needs from these
+ * paths. That copy is made once and never refreshed, because users other than root can write to these paths, and could replace the original
+ * later.
  */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 

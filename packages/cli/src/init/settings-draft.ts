@@ -32,7 +32,7 @@ export class SettingsDraft {
   readonly credentialSources = new Map<StorePrefix, string>();
   /** Notes on values that this run received but does not save, each with the reason. */
   readonly notTaken: LocalizedText[] = [];
-  /** Whether the existing keys on this machine belong to a different cluster. If so, they are moved to a separate file. */
+  /** Whether the existing encryption keys on this machine belong to a different cluster. If so, they are moved to a separate file. */
   hasNewKeyFile = false;
   readonly #scratch: string;
 

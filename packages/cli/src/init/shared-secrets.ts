@@ -22,8 +22,8 @@ const RECORD_BYTES_MAX = 1024 * 1024;
 const FILE_SETTINGS = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
 const TEXT_SETTINGS = ['notifyFormat', 'notifyLanguage'] as const;
 /**
- * The shared settings of the off-site store. Its credentials are not shared, so that access to the primary store is not enough to delete
- * the copy.
+ * The settings of the off-site store that hosts share through the primary store. The off-site credentials are not shared, so that access to
+ * the primary store is not enough to delete the off-site copy.
  */
 export const OFFSITE_SETTINGS = [
   'offsiteBucket',
@@ -104,8 +104,8 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
   if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
-  // Version 0.6 wrote the shared secrets without a MAC. Do not replace these secrets if one of their recipients is a key that this host
-  // could not verify, because that key may be the recovery key.
+  // Version 0.6 wrote the shared secrets without a MAC. Do not replace such secrets if they are encrypted to a key that this host could not
+  // verify. The new secrets would not be encrypted to that key, and it may be the user's recovery key.
   const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({

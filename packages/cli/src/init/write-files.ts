@@ -19,8 +19,8 @@ import { renderSettings } from './settings-file.ts';
 
 /**
  * Writes the files that `init` has planned. The recovery key is written first and the settings last, so that no backup is ever encrypted to
- * a key that was not saved. Between these two writes, a new cluster's record is created in the bucket. If another host turns out to have
- * created the record already, this host therefore has no settings to undo.
+ * a key that was not saved. Between these two writes, a new cluster's record is created in the bucket. Another host may turn out to have
+ * created that record already. In that case, this host has not yet written any settings that it would have to undo.
  * @throws ClaimLost; EtcdOpsError DISK_FAILED, or an error of the store.
  */
 export async function writeFiles(plan: InitPlan, context: InitContext): Promise<void> {

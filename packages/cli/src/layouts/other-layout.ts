@@ -22,7 +22,9 @@ export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
 };
 const MISSING_BACKUP_CODES: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
 
-/** Backups that another tool wrote for a cluster. They are in the folder that has exactly the cluster's name. */
+/**
+ * Backups that another tool wrote for a cluster. They are in a folder that is named after the cluster, without any encoding of the name.
+ */
 export interface OtherLayout {
   layout: ForeignLayout;
   fulls: number;

@@ -282,7 +282,7 @@ function describePin({ id, name, timeline, revision, full, time, reason, created
   return { id, name, timeline, revision, full, time, reason, createdAt, until };
 }
 
-/** Returns the pins that have not expired. */
+/** Returns the pins (markers that protect backups from deletion) that have not expired. */
 function pinsOf({ retention }: Inventory): PinRecord[] {
   const nowMs = Date.now();
   const pins = (retention?.pins ?? []).map(({ record }) => record);

@@ -67,7 +67,8 @@ export async function runChange(
   const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
   const { start, steps, why } = plan;
   if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-  // If the member has already been added, allow existing files for starting it. An interrupted run of this command may have written them.
+  // Refuse to overwrite the files that start the new member, unless the member has already been added. In that case, an interrupted run of
+  // this command may have written the files.
   if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
   if (options.plan) return report(plan.result, plan, options);
   if (change.kind === 'remove') {

@@ -29,8 +29,8 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const quotas = new QuotaCache();
   // With --watch, the members' data is not compared by default, because hashing it every few seconds would slow the members down.
   const hash = options.watch !== undefined && options.hash === 'auto' ? 'never' : options.hash;
-  // After a split brain, `sides` shows only which members are in which group. `writes` also reads what each group wrote, which is too
-  // expensive to repeat with --watch.
+  // After a split brain, the mode `sides` shows only which members are in which group. The mode `writes` also reads what each group wrote,
+  // which is too expensive to repeat with --watch.
   const split = options.watch === undefined ? 'writes' : 'sides';
   const targets = found.targets.map((target) => {
     const { cluster } = target;

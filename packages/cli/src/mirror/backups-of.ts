@@ -23,7 +23,7 @@ export function backupsOf(
 
 /**
  * Resolves a point in time in the backups of the mirror's source cluster. If the newest state cannot be restored, this function falls back
- * to an earlier state. The mirror later refuses that state if changes were captured after it.
+ * to an earlier state. The mirror later refuses to use the earlier state if newer changes had been captured from etcd.
  */
 export async function resolveInSource(
   backups: ReturnType<typeof backupsOf>,

@@ -3,8 +3,9 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { inboxRole, localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 
 /**
- * A mirror's connection to the NATS server that carries the changes of its source: either a fleet's NATS, or the embedded server of this
- * host's daemon. It reconnects when the daemon restarts, because a restart changes the address and the token.
+ * A mirror's connection to the NATS server that carries the changes of the source cluster. That server is either a fleet's NATS, or the
+ * embedded server of this host's daemon. This class reconnects when the daemon restarts, because a restart changes the embedded server's
+ * address and token.
  */
 export class EventSource implements AsyncDisposable {
   readonly #options: NatsOptions;

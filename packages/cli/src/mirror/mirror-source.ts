@@ -75,7 +75,8 @@ function storedSource(options: MirrorCommandOptions, { opened, line, signal }: S
       const source = await repository();
       return await source.open(await source.find({ kind: 'revision', revision, timeline }, { signal }), signal);
     },
-    // With --from-repository, no mirror process may be running, so the action applies the missing changes itself.
+    // With --from-repository, there may be no running mirror process. The action therefore writes the missing changes to the target etcd
+    // itself.
     catchUp: options.fromRepository
       ? ({ prefix, toPrefix, leases }) =>
           runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true })

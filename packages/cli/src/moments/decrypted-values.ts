@@ -7,7 +7,7 @@ const ENCRYPTED = Buffer.from('k8s:enc:');
 
 /**
  * Decrypts values that Kubernetes has encrypted at rest, with the keys of `--encryption-config`. A value that no key can decrypt is
- * returned unchanged, and `assertAllDecrypted` reports it after the output.
+ * returned unchanged. `assertAllDecrypted` reports these values after the command has printed its output.
  */
 export class DecryptedValues {
   readonly config: EncryptionConfig;

@@ -12,8 +12,9 @@ import { flushCaptured } from '../store/flush-captured.ts';
 
 /**
  * Gives `undelete` and `rollback` access to the backups that the flags specify: a repository, a snapshot file or a data directory. `open`
- * reads the keys at one point in time, and `repository` lists the backups. A file or another tool's backups must first be converted to an
- * etcd-ops repository (`isImitated`). The conversion is expensive, so it is done only to search the history (`isForSearch`).
+ * reads the keys at one point in time, and `repository` lists the backups. To be listed, a file or another tool's backups must first be
+ * converted to an etcd-ops repository (`isImitated`). The conversion is expensive, so it is done only when the caller needs to search the
+ * history of changes (`isForSearch`).
  * @param opened Collects the resources to close when the command ends.
  */
 export function backupsOfFlags(

@@ -25,7 +25,7 @@ const RUN_GAP_MS = 10_000;
 /** Shortens the output of `etcd-ops history` for Kubernetes: hides routine changes by controllers, and collapses runs of similar ones. */
 export class HistoryFolder {
   readonly #registryPrefixes: readonly string[];
-  /** The keys of objects in `REPLACED_KINDS` that were seen without a controller. */
+  /** The keys of the objects whose kind is in `REPLACED_KINDS`, but that no controller owned when they were seen. */
   readonly #standalone = new Set<string>();
   #routineCount = 0;
   #run = { like: '', length: 0, lastMs: 0 };
@@ -83,8 +83,9 @@ export class HistoryFolder {
     if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
-    // Use the changed fields to detect an update of only `.status`. The field manager cannot be used, because a write that only removes a
-    // field has none. Status fields come at the end of the list, so if all listed fields are status fields, nothing else changed.
+    // Detect an update of only `.status` from the list of changed fields. The field manager cannot be used for this, because a write that
+    // only removes a field records no manager. The list may be truncated, but status fields sort last. So if all listed fields are status
+    // fields, nothing else changed.
     const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
     if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
     if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;

@@ -11,7 +11,7 @@ interface TableJob {
   request: KeysRequest;
   /** The point in time as the user specified it, such as --time or --revision. */
   asked: ReturnType<typeof momentFields>;
-  /** The revision and timeline that this point resolved to. */
+  /** The revision and the backup history (timeline) that the user's point in time resolved to. */
   facts: KeysResult['moment']['facts'];
   context: ReadContext;
   decrypt: (pair: KeyValue) => KeyValue;
@@ -49,8 +49,8 @@ async function* decryptUpToLimit(
 /** Reads another key at the same point in time, such as the CRD that defines the columns of a custom resource. */
 async function readValue(key: string, job: TableJob): Promise<Uint8Array | undefined> {
   const { options, asked, facts, context, decrypt } = job;
-  // Use the revision that was already resolved. If the flags were resolved again, a --before-delete without a value would refer to the
-  // deletion of `key` instead of the user's key.
+  // Use the revision that was already resolved. Do not resolve the flags again: a --before-delete without a value would then mean the
+  // deletion of `key`, not the deletion of the key that the user asked for.
   const point =
     asked.beforeDeleteSelected === true ? given({ revision: facts.revision, timeline: facts.timeline }) : asked;
   const source = given({ live: options.live, destination: options.destination });

@@ -26,9 +26,9 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
-  // A word such as `pods` can be an etcd key or a Kubernetes kind. To decide, the keys at the selected point in time are normally looked
-  // up. If --before-delete has no value (''), the point in time itself depends on what the word means. In that case, the keys are looked up
-  // in the newest restorable state.
+  // An argument such as `pods` can be an etcd key or a Kubernetes kind. To tell which, the command normally looks at the keys that existed
+  // at the selected point in time. That is impossible if --before-delete has no value (''), because the point in time then depends on what
+  // the argument means. In that case, the command looks at the keys of the newest restorable state.
   const stored = keysAt(
     options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
     context,

@@ -34,8 +34,8 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal });
-  // An argument can be an etcd key or a Kubernetes kind. To decide, the keys at the selected point in time are looked up. If
-  // --before-delete has no value (''), the keys of the newest state are used instead.
+  // An argument can be an etcd key or a Kubernetes kind. To tell which, the command looks at the keys that existed at the selected point in
+  // time. If --before-delete has no value (''), it looks at the keys of the newest state instead.
   const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
   const settled = await settleWords(typed, words, keysAt(point, context));
   // A key argument is treated as a prefix, because the size of a single key is rarely of interest.

@@ -8,7 +8,7 @@ export interface SortOptions {
   descending: boolean;
 }
 
-/** The memory limit for sorting keys. etcd sorts in memory too, and holds the whole result once for each concurrent request. */
+/** The memory limit for sorting keys. For comparison, etcd also sorts in memory, and holds the whole result of every concurrent request. */
 const SORTED_BYTES_MAX = 512 * 1024 * 1024;
 /** The memory that the JavaScript object for one key needs, in addition to the key's data. */
 const ENTRY_BYTES = 250;

@@ -64,8 +64,8 @@ export interface Uses {
    */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
   /**
-   * The command itself checks that etcd and the backups have the same cluster ID. It may therefore use automatically found backups with
-   * endpoints other than those configured for them.
+   * The command itself checks that etcd and the backups have the same cluster ID. It may therefore use automatically found backups even if
+   * the user gives etcd endpoints that differ from the ones configured for those backups.
    */
   checksCluster?: boolean;
   /** The command takes a full snapshot before it changes the cluster. */
@@ -79,11 +79,11 @@ export interface Uses {
   tendsBackups?: boolean;
   /** The etcd user of --user is also used to write keys. */
   writesAsUser?: boolean;
-  /** The command uses the state directory of a known cluster only while that cluster's daemon is running. */
+  /** The command uses the state directory of an automatically found daemon only while that daemon is running. */
   needsRunningDaemon?: boolean;
   /**
-   * The command also uses the NATS connection settings of the daemon that was found. Other commands do not get these settings, because for
-   * them a set `nats` option means "let a fleet do the work".
+   * The command also uses the NATS connection settings of the daemon that was found. Other commands do not get these settings, because they
+   * would take the `nats` option as a request to let a fleet do their work.
    */
   takesNats?: boolean;
   /** The command writes a structured log to standard error, unless standard error is a terminal. */
@@ -106,7 +106,10 @@ export interface Uses {
    * runs.
    */
   savesSettings?: boolean;
-  /** After the command succeeds, its backup or pins are copied to the off-site store, because there may be no daemon to copy them. */
+  /**
+   * After the command succeeds, the backup or the pins (protections from deletion) that it wrote are copied to the off-site store. There
+   * may be no daemon to copy them later.
+   */
   copiesOffsite?: 'backup' | 'pins' | undefined;
   /** The command may write to the off-site store, so its error messages do not suggest reading from that store. */
   mayWriteOffsite?: boolean;

@@ -45,7 +45,9 @@ export function etcdIdleWithout(flag: string): IdleFlags {
   };
 }
 
-/** Returns the history flags of a restore that have no effect in combination with the other flags. */
+/**
+ * Returns which of the restore flags that keep old revisions, such as --keep-history, have no effect in combination with the other flags.
+ */
 export function idleHistoryFlags(options: { keepHistory?: unknown; autoCompactionRetention?: unknown }): IdleFlags[] {
   if (isOn(options, 'keepHistory')) {
     const because = { en: '--keep-history takes precedence', zh: '历史由 --keep-history 决定' };

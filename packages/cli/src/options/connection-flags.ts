@@ -38,7 +38,7 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
   // The default bucket needs no flag, because `recover` then finds the daemon's repository by itself.
   const isFound = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
   if (isFound || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
-  // Pass the etcd user as --write-username too, because commands write keys only as that user.
+  // Pass the etcd user as --write-username too, because commands write keys only as the user of --write-username.
   if (given['writeUsername'] === undefined && typeof user === 'string') {
     given['writeUsername'] = given['etcdPasswordFile'] === undefined ? user.split(':')[0] : user;
     given['writePasswordFile'] = given['etcdPasswordFile'];
@@ -70,9 +70,9 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
 }
 
 /**
- * Omits the settings that the printed command will read again from the configuration file of `init`. The cluster name is kept, so that the
- * command does not apply a configuration file that describes another cluster. JSON output keeps every setting, because a program may run
- * the command on another machine.
+ * Removes settings from a suggested command if that command will read them from the configuration file of `init` anyway. The cluster name
+ * is kept, so that the command does not apply a configuration file that describes another cluster. JSON output keeps every setting, because
+ * a program may run the command on another machine.
  */
 function withoutSaved(options: Options & SavedOptions, call: Pick<Call, 'settings'> | undefined): Options {
   const { savedByInit: saved, configPath, output } = options;

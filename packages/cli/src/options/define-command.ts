@@ -136,8 +136,8 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   /** Returns a hint for an unknown flag, for cases in which the most similar flag name would be a wrong suggestion. */
   readonly flagHint?: (spelling: string) => LocalizedText | undefined;
   /**
-   * Returns the purpose of this invocation, such as a recovery. A recovery may fill a nearly full disk further than other work may. The
-   * default is `routine`.
+   * Returns the purpose of this invocation, such as a recovery. On a nearly full disk, a recovery may use more of the remaining space than
+   * other work may. The default is `routine`.
    */
   readonly purpose?: (options: NoInfer<Options>) => Purpose;
   /**
@@ -149,7 +149,10 @@ export interface CommandSpec<F extends Flags, Options = OptionsOf<F> & SavedOpti
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
-/** The view of a command that the shared code uses for parsing, preparing a call, help, completion and the manual. */
+/**
+ * The type through which shared code sees any command. That code does the parsing, the preparation before a command runs, the help, the
+ * shell completion and the manual.
+ */
 export type Command = Omit<CommandSpec<Flags, Readonly<Record<string, unknown>>>, 'run'>;
 
 export interface RunnableCommand extends Command {

@@ -56,7 +56,7 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
 
 /**
  * Moves the command name to the front of the arguments, because etcdctl and kubectl allow flags before the command. A word directly after a
- * flag may be that flag's value. The word is therefore treated as the command only if no other word is a command name.
+ * flag may be that flag's value. A word in that position is therefore treated as the command only if no other word is a command name.
  */
 function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
   if (/^(?:-[hv]|--help|--help-all|--version)$/.test(args[0]!)) return { args };

@@ -43,8 +43,8 @@ export interface FlagSpec extends LocalizedText {
    */
   readonly widened?: { readonly by: string; readonly to: string };
   /**
-   * The flag that receives the number after an `@` in this flag's value. If it is `timeline`, `--revision 184467@2` also sets `--timeline
-   * 2`.
+   * The name of another flag, which receives the number after an `@` in this flag's value. For example, if this field is `timeline`, then
+   * `--revision 184467@2` also sets `--timeline 2`.
    */
   readonly behindAt?: string;
   /** The text that help shows instead of the raw default value. */

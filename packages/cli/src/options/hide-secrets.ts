@@ -61,7 +61,8 @@ export function secretMask(
     if (/user(?:name)?$/i.test(name) && /:./s.test(value)) {
       return [{ secret: value, shown: masked(value, 'behind-colon') }];
     }
-    // A password alone may be a word like `root`, so it is masked only where it is quoted or follows its flag.
+    // A password may be an ordinary word such as `root`, which also occurs elsewhere in a message. A password is therefore masked only
+    // where it is quoted or follows its flag.
     if (!/password$/i.test(name)) return [];
     return [
       { secret: `"${value}"`, shown: `"${MASK}"` },

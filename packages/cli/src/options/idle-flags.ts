@@ -68,8 +68,8 @@ export class IdleFlagReporter {
   watch(options: Options): Options {
     const watched = { ...options };
     reporters.set(watched, this);
-    // Do not warn about unread flags in a preview. Users add --plan to the command line that they will run later, and the preview does not
-    // read all of its flags.
+    // Do not warn about unused flags in a dry run. Users add --plan to the command line that they will run later, and the dry run does not
+    // use all the flags of that command line.
     if (['plan', 'dryRun', 'check'].some((key) => options[key] === true)) {
       return watched;
     }

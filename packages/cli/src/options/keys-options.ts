@@ -32,8 +32,8 @@ export const readMomentFlags = {
 };
 
 /**
- * The repository flags for commands in which `--prefix` selects keys. For them, `prefix` remains an alias of a repository flag only in
- * environment variables and configuration files.
+ * The repository flags for commands in which `--prefix` selects keys. In other commands, `--prefix` is an alias of --cluster-name. In these
+ * commands, that alias works only in environment variables and configuration files.
  */
 export const repositoryFlagsBesideKeys = {
   ...repositoryFlags,

@@ -15,7 +15,7 @@ export const liveFlags = {
   etcdPassword,
 };
 
-/** `liveFlags`, plus the flags that users of `etcdctl get` are used to. */
+/** The connection flags in `liveFlags`, plus flags that users know from `etcdctl get`. */
 export const liveReadFlags = {
   ...liveFlags,
   insecureSkipTlsVerify: etcdFlags.insecureSkipTlsVerify,

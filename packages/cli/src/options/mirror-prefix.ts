@@ -47,8 +47,8 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
   ];
   return settings.flatMap(({ where, text: written }) => {
     const text = read(written, 'word');
-    // The `prefix` setting is harmless if its value is being used as the cluster name. If the user really meant a key prefix, the command
-    // finds no cluster of that name, and writes nothing.
+    // The `prefix` setting is harmless if its value is being used as the cluster name. Even if the user meant it as a key prefix, the
+    // command then finds no cluster of that name, and so writes nothing.
     const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
     if (text === '' || isName) return [];
     const word = shellWord(text);

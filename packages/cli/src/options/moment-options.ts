@@ -5,8 +5,8 @@ import { boolean, choice, count, duration, text, texts, time, revision } from '.
 import { historyFlags } from './history-options.ts';
 
 /**
- * The flags that select a point in time. Only one of them may be given. `others` returns all of them except one, for that flag's
- * `conflicts`.
+ * The flags that select a point in time. Only one of them may be given. For any one of these flags, `others` returns the remaining flags,
+ * which are then declared as its `conflicts`.
  */
 const MOMENTS = [
   'revision',

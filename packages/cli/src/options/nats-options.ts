@@ -79,8 +79,8 @@ export const natsOpsFlags = {
 
 /**
  * The flags of commands that can read backups in two ways: by themselves, or with --nats through a fleet's restorer service. These commands
- * accept --nats only on the command line. Otherwise an environment variable meant for the host's services would send their reads to the
- * fleet.
+ * accept --nats only on the command line. Otherwise, a NATS address in an environment variable that was meant for the host's services would
+ * make these commands read through the fleet.
  */
 export const remoteReadFlags = {
   ...natsFlags,

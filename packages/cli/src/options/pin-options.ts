@@ -24,7 +24,10 @@ export const pinFlags = {
   }),
 };
 
-/** The --snapshot flag of commands that read a range of revisions. For these commands, the flag cannot name a full snapshot. */
+/**
+ * The --snapshot flag of commands that read a range of revisions. In these commands, the flag can name a pin (a named, protected backup),
+ * but not a full snapshot.
+ */
 export const upToPinFlags = {
   snapshot: text({
     section: 'point',

@@ -106,8 +106,8 @@ class ArgumentReader implements ReadArguments {
   }
 
   /**
-   * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. If `--prefix` is given a value there, the value could be a key
-   * prefix or belong to the command's ordinary `--prefix` flag. A usage error then asks the user which was meant.
+   * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. A value after this `--prefix` is ambiguous. The user may mean the
+   * prefix of the deleted keys, or may mean the command's ordinary `--prefix` flag. A usage error then shows how to write each of the two.
    */
   #readSwitch(widened: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
@@ -159,7 +159,8 @@ class ArgumentReader implements ReadArguments {
       });
       return;
     }
-    // Record the flag together with its value, so that an error about --timeline shows the `@` from which that option came.
+    // Record the original flag with its value as the spelling. An error about --timeline then shows that the timeline came from the `@` in
+    // that value.
     this.given.push({ named: other, spelling: `${spelling} ${text}`, text: behind });
   }
 

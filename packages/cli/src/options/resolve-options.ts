@@ -120,7 +120,7 @@ export function invalidValueProblem(
 
 /**
  * Reports a flag that has different values under two of its aliases or environment variables, because the intended value is unclear.
- * Repeating the same spelling is allowed, and the last value wins, so that users can override the flags of a script.
+ * Repeating a flag with the same spelling is allowed. The final value then wins, so that users can override the flags of a script.
  */
 function contradictions(named: NamedFlag, sources: readonly { origin: string; text: string }[]): UsageProblem[] {
   if (named.flag.kind === 'list') return [];

@@ -23,10 +23,10 @@ const PLACES = [
 ] as const;
 
 /**
- * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. A value may look like a
- * remote bucket but be read as a local directory. The function then warns, and saves the presumed bucket in `storeMistakenFor`. Earlier
- * versions of etcd-ops resolved some values to a different directory, such as a literal `~/b`. If that directory contains backups, the
- * function reports a problem.
+ * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value looks like a
+ * remote bucket but is interpreted as a local directory, the function warns, and saves the presumed bucket in `storeMistakenFor`. Earlier
+ * versions of etcd-ops interpreted some paths differently. For example, they took `~/b` literally instead of expanding `~`. If the
+ * directory that an earlier version would have used contains backups, the function reports a problem.
  */
 export function settlePlaces(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,

@@ -21,8 +21,8 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
       },
     ]);
   }
-  // The word `key` is a special case. As a command, users know it from restic, where it manages encryption keys. As a help topic, it means
-  // a key of etcd.
+  // The word `key` is a special case. Typed as a command, it probably means restic's `key` command, which manages encryption keys. Typed as
+  // a help topic, it means a key in etcd.
   const meant = name === 'key' ? 'help rotation' : formsOf(name).map(commandForWord).find(Boolean);
   const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);

@@ -16,8 +16,8 @@ interface Program extends EventEmitter {
 
 /**
  * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored, and do not affect the exit
- * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, this function ignores SIGHUP.
- * It cannot leave that to nohup, because Node resets the handling of SIGHUP at startup, which discards nohup's setting.
+ * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, this function makes the program
+ * ignore SIGHUP. nohup alone cannot achieve that, because Node resets the handling of SIGHUP at startup.
  */
 export function surviveClosedTerminal(program: Program): void {
   for (const output of [program.stdout, program.stderr]) {

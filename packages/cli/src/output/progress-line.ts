@@ -51,7 +51,7 @@ export class ProgressLine implements Disposable {
     return latest.get(this.#output)?.line === this;
   }
 
-  /** The time of the most recent update of this output, if another progress line made that update. It is -Infinity if this line made it. */
+  /** The time at which another progress line last wrote to the same output stream. It is -Infinity if this line wrote more recently. */
   get othersUpdatedMs(): number {
     return this.isLatest ? -Infinity : (latest.get(this.#output)?.atMs ?? -Infinity);
   }

@@ -21,8 +21,8 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
 }
 
 /**
- * Makes a flag of `recover cluster` valid only on the command line. An environment variable or configuration file may set the flag for
- * `restore`, and that setting must not decide which state replaces a running cluster's data.
+ * Makes a flag of `recover cluster` valid only on the command line. An environment variable or configuration file may set the same flag for
+ * `restore`. A value meant for `restore` must not decide which backup replaces a running cluster's data.
  */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return {

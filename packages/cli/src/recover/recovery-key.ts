@@ -48,8 +48,8 @@ export async function obtainRecoveryKey(
 }
 
 /**
- * Reads the key that the user typed. Input that is not the path of an existing file is parsed as a key. Otherwise a mistyped key would be
- * printed in a "file not found" error.
+ * Reads the private key that the user typed, either as a file path or as the key itself. Input that is not the path of an existing file is
+ * always parsed as a key. If it were treated as a path, a mistyped private key would be printed in the "file not found" error.
  */
 export async function readTypedKey(text: string): Promise<Identities> {
   const path = findIdentities(text).length > 0 ? '' : parsePath(text);

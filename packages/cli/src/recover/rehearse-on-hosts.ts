@@ -41,8 +41,8 @@ export async function rehearseOnHosts(
       ...sshConnector(options),
       credentials,
       signal,
-      // A real recovery would ask the user whether an unreachable host is shut down. A drill throws a dedicated error instead of asking.
-      // Answering "no" would produce an error that wrongly suggests running a real recovery without that host.
+      // A real recovery would ask the user whether an unreachable host is shut down. A drill throws a dedicated error instead of asking. It
+      // does not simply answer "no", because the resulting error would wrongly suggest running a real recovery without that host.
       confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),

@@ -25,7 +25,8 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
   await runRecovery(given, async ({ options, context }) => {
     const plan = await planMemberRecovery({ ...options, members: [...members], timeoutMs: options.timeout }, context);
     const { why, rejoins, alsoRemoved } = plan;
-    // If a member has already been added, allow existing files for starting it. An interrupted run of this command may have written them.
+    // Refuse to overwrite the files that start a member, unless the member has already been added. In that case, an interrupted run of this
+    // command may have written the files.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);
     if (options.plan) {
       for (const note of plan.starts.flatMap((start) => assumptionNotes(start))) say(note);

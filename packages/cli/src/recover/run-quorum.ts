@@ -56,7 +56,8 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
 
 /**
  * Checks that the files of --start-files can be written, and prints the settings that had to be guessed. The check runs early, while the
- * surviving members are still running. It writes nothing, so the data directory, token and version are placeholders.
+ * surviving members are still running. Because the check writes nothing, it uses placeholders for the data directory, the cluster token and
+ * the etcd version.
  */
 function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig }: RecoverOptions): void {
   if (startFiles === undefined || newMembers === undefined) return;

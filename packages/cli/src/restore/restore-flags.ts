@@ -105,7 +105,8 @@ export const restoreFlags = {
   initialClusterToken: { ...memberFlags.initialClusterToken, textOption: 'givenToken' },
   replace: boolean({
     section: 'member',
-    // Accepted only on the command line. In environment variables and configuration files, this name sets a flag of `mirror` instead.
+    // Accepted only on the command line. In environment variables and configuration files, this flag's name belongs to a flag of `etcd-ops
+    // mirror`.
     lineOnly: true,
     conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
     en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data, and bumps the revision',

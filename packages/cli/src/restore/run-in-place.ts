@@ -38,8 +38,8 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using old = await openStoppedMember(given.members[0]!, { isPreview });
-  // `safeBump` is turned off here, because `planInPlace` computes the revision bump itself. `plan` is turned off too, because `planInPlace`
-  // needs all backups, and a preview would not read all of them.
+  // `safeBump` is turned off here, because `planInPlace` computes the revision bump itself. The dry-run option `plan` is turned off too.
+  // With it, only some of the backups would be read, but `planInPlace` needs all of them.
   const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
   await using source = await planSource({ ...options, ...bump }, signal);
   const inPlace = planInPlace(source, old, given);

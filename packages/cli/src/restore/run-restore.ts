@@ -76,8 +76,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
 }
 
 /**
- * Returns the keys that are added at the end of a restore. They record the replication position, so that the named mirror can continue
- * replicating from the restored state.
+ * Returns the keys to add at the end of a restore that prepares the target of a mirror. The keys record the replication position, so that
+ * the mirror can continue replicating from the restored state.
  */
 async function lastKeysFor(
   name: string,

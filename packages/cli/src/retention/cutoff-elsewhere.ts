@@ -1,5 +1,6 @@
-// `gc --before` also affects the other stores of a cluster. The given time is resolved to a revision separately in each store. This is
-// needed because a copy may still hold backups from after that time that the primary store has deleted or lost.
+// `gc --before` deletes the backups from before a given time (the cutoff), also in the other stores of a cluster. The time is resolved to a
+// revision separately in each store. This is needed because a copy may still hold backups from after the cutoff, even though the primary
+// store has deleted or lost them.
 import { resolveCutoff, type ResolvedCutoff } from '@etcd-ops/actions/compact';
 import {
   isEtcdOpsError,

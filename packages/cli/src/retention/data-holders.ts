@@ -29,7 +29,10 @@ import { stateDirectory } from '@etcd-ops/daemon';
 /** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
 export interface Holder {
   kind: string;
-  /** Whether the location is part of the backups. If so, `gc --before` has not deleted all backups from before the cutoff. */
+  /**
+   * Whether the location is part of the backups. If any such location remains, `gc --before` has not finished deleting the backups from
+   * before its cutoff time.
+   */
   isBackup: boolean;
   text: LocalizedText;
 }
@@ -113,9 +116,9 @@ function inRepository(
 }
 
 /**
- * Lists the separate repositories that hosts write to when their etcd history has diverged. The cutoff of `gc --before` cannot be applied
- * there, because each repository numbers its histories (timelines) independently. Each of these repositories may also be the only backup of
- * its host.
+ * Lists the separate repositories that hosts write to when their etcd history has diverged. `gc --before` cannot delete from those
+ * repositories. Its cutoff refers to a numbered history (timeline), and each repository numbers its timelines independently. In addition,
+ * each of those repositories may be the only backup of its host.
  */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>
@@ -172,8 +175,9 @@ async function inVersions(
 }
 
 /**
- * Checks the cluster's other stores for data from before the cutoff. A server is not contacted if its address comes only from the cluster's
- * record in the store. The record could be forged, and the server would receive the user's credentials.
+ * Checks the cluster's other stores for data from before the cutoff of `gc --before`. A store's server is not contacted if its address is
+ * known only from the cluster's record in the bucket. An attacker could forge that record, and so make this command send the user's
+ * credentials to the attacker's server.
  */
 async function inOtherStores(looking: Looking): Promise<Holder[]> {
   const { options, spec, cutoff } = looking;
@@ -225,8 +229,8 @@ async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boole
 }
 
 /**
- * Lists changes that the daemon captured with a delay, so that their exact time is unknown. Only the user can know whether they happened
- * before the cutoff. They are therefore reported, but do not make the command fail.
+ * Lists changes that the daemon received from etcd with a delay, so that their exact time is unknown. Only the user can know whether they
+ * happened before the cutoff time of `gc --before`. These changes are therefore reported, but do not make the command fail.
  */
 function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
   if (uncertainTo === undefined) return [];

@@ -11,8 +11,9 @@ const KINDS: Readonly<Record<RetentionDecision['kind'], LocalizedText>> = {
 };
 
 /**
- * The text of each reason for keeping or deleting a backup, by its code. A decision's own `reason` is terse, and cannot be reworded because
- * it is a value in JSON output. A function receives that `reason` and keeps its details, such as a rule, a host or the end of a lock.
+ * The text of each reason for keeping or deleting a backup, by its code. The field `reason` of a retention decision is terse, and cannot be
+ * reworded because it is a value in JSON output. Where an entry here is a function, it receives that `reason`, and copies details from it,
+ * such as a rule, a host or the expiry of a lock.
  */
 const REASONS: Readonly<Record<RetentionDecision['code'], { en: string | ((reason: string) => string); zh: string }>> =
   {

@@ -63,8 +63,8 @@ export function protectionLines(protection: Protection): string[] {
 
 /**
  * Returns whether the object locks on a range of revisions end unusually early. `couldBeMs` is when the lock on the range's newest object
- * expires. A restore also needs the full snapshot at the start of the range, whose lock expires sooner. A difference of a few hours is
- * normal, so only more than a day counts as early.
+ * expires. A restore also needs the full snapshot at the start of the range, and that snapshot's lock expires sooner. A few hours between
+ * the two expiry times are normal, so only a difference of more than a day counts as early.
  */
 function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
   return couldBeMs - untilMs > DAY_MS;

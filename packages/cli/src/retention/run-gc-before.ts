@@ -156,9 +156,9 @@ async function planOffsite(
 }
 
 /**
- * Deletes the backups from before the cutoff in the off-site store. The current backups are copied to that store beforehand, for two
- * reasons. First, the off-site store then has the state that must be kept. Second, if the off-site store holds backups from a different
- * source, the copying fails before anything is deleted.
+ * Deletes the backups from before the cutoff of `gc --before` in the off-site store. The current backups are copied to that store
+ * beforehand, for two reasons. First, the off-site store then has the newer backups that must remain after the deletion. Second, if the
+ * off-site store holds backups from a different source, the copying fails before anything is deleted.
  */
 async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
   const { store: source, cluster, signal } = removing;
@@ -201,8 +201,8 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
 }
 
 /**
- * Refuses a --before time that is later than the end of the backups. The newest backup is always kept, so the value that the user wants to
- * erase could remain in it.
+ * Refuses a --before time that is later than the end of the backups. The newest backup is always kept, so the data that the user wants to
+ * erase could remain in that backup.
  */
 function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: boolean): void {
   const endMs = isCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
@@ -220,8 +220,8 @@ function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: 
 }
 
 /**
- * Refuses the deletion while a data-loss alarm is open. The deletion rewrites a full snapshot, and the new snapshot would not show that
- * etcd restarted empty. The alarm would then clear although the data is still lost.
+ * Refuses `gc --before` while there is an unresolved alarm that etcd has lost its data. `gc --before` rewrites a full snapshot, and the
+ * rewritten snapshot would not show that etcd restarted empty. The alarm would then clear although the data is still lost.
  */
 function refuseDuringLoss(inventory: Inventory): void {
   const [loss] = openLosses(inventory);

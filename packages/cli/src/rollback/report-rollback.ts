@@ -25,8 +25,8 @@ const ACTIONS = ['create', 'revert', 'delete'] as const;
 
 /**
  * Renders the plan of `etcd-ops rollback`: the keys that it would create, revert and delete, with diffs and warnings. `continues` is set
- * when an interrupted rollback is resumed. `unpinnable` means that the backup of the current state cannot be protected from deletion
- * (pinned) for undoing the rollback later.
+ * when an interrupted rollback is resumed. A rollback normally protects (pins) a backup of the current state from deletion, so that it can
+ * be undone later. `unpinnable` means that this is not possible.
  */
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
   const report = rollbackReportOf(result, style);

@@ -131,8 +131,8 @@ interface FileEntry {
   texts: string[];
   where: string;
   /**
-   * Some configuration keys can set either of two flags, depending on the value. If the value selects the less usual flag, this is that
-   * flag. See `claims` in `FlagSpec`.
+   * Some configuration keys can set either of two flags, depending on the value. One is the key's usual flag, and the other takes over
+   * certain values (see `claims` in `FlagSpec`). This field is that other flag, if it takes over the given value.
    */
   claimed: NamedFlag | undefined;
 }

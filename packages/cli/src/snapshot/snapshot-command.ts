@@ -57,7 +57,8 @@ export const snapshotCommand = defineCommand({
       zh: '每小时全量备份，每 5 秒增量备份，开启压缩',
     },
   ],
-  // `snapshot --once` may read a daemon's configuration file, which sets `standby`. So only --standby on the command line is a conflict.
+  // --once conflicts with --standby only if --standby is on the command line. `snapshot --once` may read a daemon's configuration file,
+  // which also sets `standby`.
   check: ({ given, options }) => {
     if (options['once'] !== true || !given.some(({ named }) => named.key === 'standby')) return [];
     const message = { en: '--standby and --once cannot be given together', zh: '--standby 与 --once 不能同时使用' };

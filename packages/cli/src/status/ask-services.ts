@@ -49,8 +49,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     const status = await (cluster === undefined
       ? askFleetStatus(bus)
       : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
-    // The settings are read only from a local daemon, in order to query its etcd members. The clusters of a fleet may be unreachable from
-    // here, and there may be a thousand of them.
+    // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
+    // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     return { status, specs, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (thrown) {
@@ -61,8 +61,9 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Merges the status of one cluster with the restorer service's report on its backups. After a mass deletion of keys, an alarm protects
- * (pins) the backup from before the deletion. The alarm is cleared when that pin is removed. Pins are stored only in the repository.
+ * Merges the status of one cluster with the restorer service's report on its backups. A mass deletion of keys raises an alarm, and the
+ * backup from before the deletion is then protected by a marker in the repository (a pin). The alarm is cleared when that pin is removed,
+ * which can be seen only in the repository.
  * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorer service's report.
  */
 export function reportOf(

@@ -65,7 +65,7 @@ export async function membersFromHere(
     return members.facts.clusterId.toString(16) === recorded.clusterId ? await withBackupComparison(spec, members) : {};
   }
   // No member responded. If a daemon on another host still reaches the members, assume that a firewall blocks this host, and report no
-  // outage. If the user explicitly specified a member's endpoint, report an outage regardless.
+  // outage. However, if the user explicitly specified a member's endpoint, always report an outage.
   const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
   return isOutage ? { members } : {};
 }

@@ -3,7 +3,10 @@ import { formatBytes, shellLine, type Language } from '@etcd-ops/texts';
 
 const SHOWN_MAX = 3;
 
-/** Lists the restored data that was left on a restorer's disk. It does not endanger any backup, so it is not reported as a problem. */
+/**
+ * Lists the restored data that was left on the disk of a restorer service. This data does not endanger any backup, so it is not reported as
+ * a problem.
+ */
 export function renderOldRestores(
   { host, count, bytes, largest }: NonNullable<StatusAnswer['oldRestores']>,
   { language, verbose }: { language: Language; verbose: boolean },

@@ -191,8 +191,8 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const warning = missingOf(cluster);
-  // If the daemon is late in renewing its record in the repository, but the record is still valid, no warning is shown. The table row about
-  // the daemon already shows when it last reported.
+  // Show no warning if the daemon is only late in renewing its record in the repository, and the record has not expired. The table row
+  // about the daemon already shows when the daemon last reported.
   const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
   // Only `changesNotStored` means that changes are certainly missing. The other warnings say that the daemon has not confirmed that the
   // backups are up to date.

@@ -93,7 +93,7 @@ export interface RepositoryReading {
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
   remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
   replicas?: ReplicaStatus | undefined;
-  /** The ids of the repository's pins, if it contains backups. */
+  /** The ids of the repository's pins (markers that protect backups from deletion). It is set if the repository contains backups. */
   pins?: string[] | undefined;
 }
 
@@ -145,8 +145,8 @@ export async function readRepository(
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
-  // Detect whether this store is a copy of another store. A copy has the original's cluster record, but no record of a daemon. The cluster
-  // record lists copy destinations, but those apply only to the original.
+  // Detect whether this store is a copy of another store. A copy contains the cluster settings that were recorded in the original store,
+  // but no record of a daemon. Those settings list copy destinations, which apply only to the original store.
   const recorded =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
   const destinations = options.offsite === undefined ? recorded : [options.offsite];

@@ -79,7 +79,7 @@ interface StatusContext extends FoundRepositories {
   hasAnswer: boolean;
   /** The clusters of this host's daemon. */
   specs: readonly ClusterSpec[];
-  /** The disk of that daemon. */
+  /** The disk that this host's daemon uses. */
   disk: HostDisk | undefined;
 }
 
@@ -285,8 +285,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
-  // A missing daemon is reported as this cluster's problem only if other clusters are being backed up. Otherwise it is reported once, for
-  // all clusters.
+  // If some clusters are being backed up, a missing daemon is reported as a problem of each cluster that has none. If no cluster is being
+  // backed up, it is reported only once, for all clusters.
   const lacksDaemon = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
   const removed = isPresent && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   const judged = [...(lacksDaemon && removed.length === 0 ? judgeServices(undefined) : removed), ...ofCluster];
@@ -338,7 +338,8 @@ async function reportedCluster(
   const { cluster: name, deletions } = given;
   const { store: _, ...own } = given;
   const found = context.readings.find(({ cluster }) => cluster === name);
-  // If the user did not specify the store, only the services may have access to it. If this host cannot read it, use the services' report.
+  // If the user did not specify the store, it is possible that only the daemon's or fleet's services have access to it. So if this host
+  // cannot read the store, use the services' report instead.
   const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
   const reading = isUsable === true ? found : undefined;
   const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;

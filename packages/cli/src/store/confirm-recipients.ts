@@ -1,8 +1,8 @@
 /**
- * Decides which of the recipients (public keys) in `cluster.json` a command uses if it has no encryption settings of its own. Anyone who
- * can write to the store can forge that record, so a recipient is used only if it is "confirmed", that is, verified with the user's private
- * key or with the fingerprint that `init` printed. The user's key or fingerprint also determines which check applies, so an attacker gains
- * nothing by removing a MAC from the record.
+ * Decides which of the recipients (public keys) in the store's `cluster.json` a command uses if it has no encryption settings of its own.
+ * Anyone who can write to the store can forge that file. A recipient is therefore used only if it is "confirmed", that is, verified with
+ * the user's private key or with the fingerprint that `init` printed. The choice of check depends on the user's key or fingerprint, and not
+ * on the file. An attacker therefore cannot bypass the check by removing a MAC from the file.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -62,16 +62,18 @@ export async function confirmRecipients(
   const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
   const known = hasOwn(authentic) ? authentic : key.confirmed;
   const kept = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
-  // The store's record may omit a recipient, for example after the daemon's settings were edited. That is accepted with two exceptions: the
-  // record omits the user's key, or it lists only the user's key. In those cases, the previously verified recipients are added back.
+  // The list of recipients in the store may omit a previously verified recipient, for example after the daemon's settings were edited. The
+  // shorter list is accepted, unless it omits the user's key or contains only the user's key. In those two cases, the previously verified
+  // recipients are added back.
   const isEnough = hasOwn(kept) && (kept.length > 1 || known.every((one) => own.includes(one)));
   return { recipients: [...new Set([...kept, ...(isEnough ? [] : known), ...named])], secrets };
 }
 
 /**
- * Chooses recipients for a user who has no key or fingerprint. Returns the recipients in the store's record to which the latest full
- * snapshot is also encrypted. Returns undefined if that snapshot is unencrypted or missing. The comparison detects a changed record. It
- * authenticates nothing, because the snapshot's manifest can be forged too.
+ * Chooses encryption recipients for a user who has no key or fingerprint. It compares the recipients that are recorded in the store with
+ * the recipients of the latest full snapshot, and returns those that are in both lists. Returns undefined if that snapshot is unencrypted
+ * or missing. The comparison detects that the recorded list has changed. It authenticates nothing, because the snapshot's manifest can be
+ * forged too.
  * @throws EtcdOpsError from the store.
  */
 export async function recipientsInUse(

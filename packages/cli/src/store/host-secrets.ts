@@ -1,13 +1,13 @@
 /**
- * Reads and authenticates `hostSecrets` in `cluster.json`, which passes the daemon's encryption key, the recipients and the notification
- * receivers to other hosts. Encryption does not prove who wrote the secrets, because anyone can encrypt to a public key. Two message
- * authentication codes (MACs) prove that they come from the user:
+ * Reads and authenticates `hostSecrets` in `cluster.json`. That field passes the daemon's encryption key, the recipients and the
+ * notification receivers to other hosts. Encryption does not prove who wrote the secrets, because anyone can encrypt to a public key. Two
+ * message authentication codes (MACs) prove that they come from the user:
  *
  * 1. The recovery key authenticates ("endorses") the daemon's public key. This MAC is a comment in the daemon's key file.
  * 2. The daemon's key authenticates all fields, so that a host can change them without the recovery key.
  *
- * Both MACs cover the cluster name. They are inside the encrypted text, because version 0.6 drops unknown fields when it rewrites the
- * record.
+ * Both MACs cover the cluster name. The MACs are stored inside the encrypted text instead of in new fields, because version 0.6 drops
+ * unknown fields when it rewrites `cluster.json`.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { decryptBuffer, Identities, type ClusterRecord } from '@etcd-ops/core';

@@ -1,5 +1,6 @@
 // Detects outdated encryption keys. A machine that missed a key rotation, or a workstation set up by version 0.6, would write backups that
-// the current recovery key cannot decrypt. The store's record is used only to refuse such a backup, and never as a source of recipients.
+// the current recovery key cannot decrypt. The list of recipients in the store is used only to detect and refuse these backups. Backups are
+// never encrypted to keys taken from that list.
 import {
   EtcdOpsError,
   fingerprintOf,
@@ -44,8 +45,8 @@ interface MachineKeys {
 /** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
 export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, current: readonly string[]): boolean {
   const omitted = current.filter((one) => !used.includes(one));
-  // If the store lists a key that this machine has already replaced, then the store's record is outdated and the machine is up to date. A
-  // replaced key can be recognised because the machine keeps its private key.
+  // If the store lists a key that this machine has already replaced, then the store's list is outdated and the machine is up to date. A key
+  // counts as replaced if the machine no longer encrypts to it, but still holds its private key.
   if (omitted.length === 0 || omitted.some((one) => held.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !held.includes(one));

@@ -56,9 +56,9 @@ export function sharesAddress(left: readonly string[], right: readonly string[])
 }
 
 /**
- * Returns the endpoints and TLS options for connecting to the cluster that a repository records, or undefined if that is unsafe. Anyone who
- * can write to the store can forge the record. The record is therefore never used to supply a password or to weaken TLS, and the user's
- * password is sent only to a server that the user's own CA verifies.
+ * Returns the endpoints and TLS options for connecting to the etcd cluster that is recorded in a repository, or undefined if connecting is
+ * unsafe. Anyone who can write to the store can forge the recorded settings. They are therefore never used to supply a password or to
+ * weaken TLS. The user's password is sent only to a server whose certificate the user's own CA verifies.
  */
 export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options): Options | undefined {
   const hasOwnCredentials = ['cacert', 'cert', 'etcdUsername', 'writeUsername'].some((key) => given[key] !== undefined);

@@ -90,7 +90,8 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
 
 function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {
   const { clusterName, accessFile, endpoints, writeUsername, writePasswordFile } = options;
-  // With --cluster-name, --allow-writes covers only that cluster. With --endpoints, it covers none of the daemon's clusters.
+  // With --cluster-name, --allow-writes applies only to the named cluster. With --endpoints, --allow-writes applies to none of the daemon's
+  // clusters.
   const isNamed = clusterName !== repositoryFlags.clusterName.defaultValue;
   const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
   const writeClusters = options.writeClusters ?? allowed;

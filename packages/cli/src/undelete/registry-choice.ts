@@ -37,8 +37,8 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     if (others === undefined || isSettled) return;
     isSettled = true;
     if (canAsk(typed)) return await ask(others);
-    // The selected prefix is wrong if the newest deletion happened under another prefix. It is also wrong if the command would report
-    // success while the namespace stays deleted.
+    // The selected Kubernetes key prefix is wrong if the newest deletion happened under another prefix. It is also wrong if the command
+    // would find nothing to write and report success, while the namespace stays deleted under another prefix.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
     if (isWrong && !typed.plan) {
       throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });

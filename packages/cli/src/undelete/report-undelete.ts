@@ -73,7 +73,10 @@ export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
   ].join('\n');
 }
 
-/** Describes a state that was not found by searching for a deletion. Its last change may be much older than the requested time. */
+/**
+ * Describes the past state that the keys are restored from, if it was not found by searching for a deletion. The last change before that
+ * state may be much older than the time that the user requested.
+ */
 function stateLine(about: ChosenMoment, report: Report): string {
   const { texts, requestedMs } = report;
   const revision = formatCount(about.revision);
@@ -109,8 +112,8 @@ export function when(
 
 /**
  * Renders the plan of `undelete`, which writes the keys in `returns` and skips those in `leftOut`. `present` is the number of keys that
- * already exist. That number includes namespaces that the user did not ask for. It is therefore shown only with --show-all, or if there is
- * nothing to write.
+ * already exist. That number could confuse the user, because it includes namespaces that the user did not ask for. It is therefore shown
+ * only with --show-all, or if there is nothing to write.
  */
 export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);

@@ -39,8 +39,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
       what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
       yes: options.yes,
     });
-    // A pending deletion is normally cancelled later, so that it is still listed when the planned changes are shown again. It is cancelled
-    // now only if a terminating namespace would otherwise delete the volume.
+    // Kubernetes may have begun to delete the volume. That deletion is normally cancelled later, so that it is still listed when the
+    // planned changes are shown again. It is cancelled now only if a terminating namespace would otherwise delete the volume.
     const cancelDeletion = options.cancelDeletion === true && planned.terminating !== undefined;
     return { ...allowed, cancelDeletion };
   }
@@ -64,8 +64,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   /**
-   * Adds to the result what happened before the final plan was computed, because the cluster no longer shows it. This covers the volumes
-   * that had been released, the volumes outside the user's selection that were retained, and the deletions that were cancelled.
+   * Adds to the result the volume changes from before the final plan was computed, which can no longer be seen in the cluster. These are
+   * the volumes that had been released, the volumes outside the user's selection that were retained, and the deletions that were cancelled.
    */
   complete<Result extends VolumeReport>(result: Result): Result {
     const { volumes: planned = [], pendingDeletions: open = [] } = result;

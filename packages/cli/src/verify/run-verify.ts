@@ -52,9 +52,9 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const identities = await identitiesOf(options);
   await using adopted = await adoptedFor(read, options, signal);
   const { store } = adopted ?? read;
-  // A hold is a marker that keeps garbage collection from deleting backups while they are read. A read-only store accepts no hold, so there
-  // the backups are protected only by the grace period before deletion. The backups of another tool (`foreign`) get no hold, because that
-  // tool would ignore it.
+  // A hold is a marker that keeps garbage collection from deleting backups while they are read. A hold cannot be written to a read-only
+  // store. In a read-only store, the backups are protected only by the grace period before deletion. The backups of another tool
+  // (`foreign`) get no hold, because that tool would ignore it.
   const isHeld = depth !== 'quick' && read.foreign === undefined;
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
