@@ -5,7 +5,8 @@ export function shortPaths(paths: readonly string[]): string[] {
     for (let length = 1; length < own.length; length++) {
       const name = own.slice(-length).join('.');
       const isAlone = parts.every((other, at) => at === index || other.slice(-length).join('.') !== name);
-      // Keep the preceding part too if the name would begin with an index or an upper-case name, because `0` or `DB_POOL` alone is unclear.
+      // If the shortened path would begin with an array index or an upper-case name, keep one more part of the path. `0` or `DB_POOL` alone
+      // would be unclear.
       if (isAlone && !/^(?:\d+|[A-Z0-9_]+)$/.test(own.at(-length)!)) return name;
     }
     return own.join('.');

@@ -13,8 +13,8 @@ export function useKept<Value>(
   revive: (kept: Value) => Value = (kept) => kept,
   cluster?: string,
 ): [Value, Dispatch<SetStateAction<Value>>] {
-  // Compute the storage key only once, at mount time. A page may render once more after the URL has changed to another cluster, and that
-  // cluster must not inherit this page's state.
+  // Compute the storage key only once, at mount time. After the user switches to another cluster, the old page may render one more time
+  // with the new URL. It must not then store its state under the new cluster's key.
   const [own] = useState(() => `${cluster ?? parsePlace(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
     const kept = keptState()[own];

@@ -28,7 +28,10 @@ import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
 /** The ids of the problems that mean that backups do not reach the store. */
 const UPLOAD_PROBLEMS = new Set(['store-unreadable', 'not-stored', 'backup-fails']);
 
-/** The overview page of a cluster in a fleet. It shows whether the cluster is safe, and then its problems, timeline and state. */
+/**
+ * The overview page of a cluster in a fleet. It shows whether the cluster is safe, followed by its problems, a chart of its backups over
+ * time, and its state.
+ */
 export function ClusterPage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
@@ -78,7 +81,7 @@ export function ClusterPage(props: {
       {isAnswered && stored.error !== null && !(isReported && isStoreDown) && (
         <Failure error={stored.error} onRetry={() => void stored.refetch()} />
       )}
-      {/* If the store is unreadable, an old, empty listing must not suggest that there are no backups. */}
+      {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isUnread && timeline.newest === undefined) && (
         <Evidence cluster={cluster} timeline={timeline} report={report} seen={seen} />
       )}

@@ -21,8 +21,8 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
 }
 
 /**
- * Returns the state of the members. It comes from the watcher service or from the console's own poll, whichever is newer. The watcher's
- * data may be two minutes old.
+ * Returns the state of the etcd members. Both the watcher service and the console poll the members, and the newer of the two results is
+ * used. The watcher's result may be two minutes old.
  */
 export function useSeenMembers(cluster: string, { data: details, isOld }: Present<ClusterDetails>): SeenMembers {
   const { language } = usePreferences();

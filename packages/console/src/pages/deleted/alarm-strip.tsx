@@ -22,9 +22,9 @@ const MINUTE_MS = 60_000;
 const VOLUMES_MS = 60 * MINUTE_MS;
 
 /**
- * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, which keeps the state before the deletion
- * restorable. Releasing that pin removes the alarm from the banner. Related deletions are grouped on one line. The code calls such a group
- * an accident.
+ * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, a marker that keeps the state before the
+ * deletion restorable. Removing that pin removes the alarm from the banner. Related deletions are grouped on one line, and the code calls
+ * that group an accident.
  */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();

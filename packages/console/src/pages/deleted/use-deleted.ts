@@ -59,8 +59,8 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
 }
 
 /**
- * How far back to search for the deletion that caused a spike (a burst) on the chart. A deletion is dated by its first deleted key, which
- * may be shortly before the spike.
+ * The chart of writes shows a mass deletion as a spike (a burst). This is how long before the spike to search for the matching deletion. A
+ * deletion is dated by its first deleted key, which may be shortly before the spike.
  */
 const EARLIER_MS = 60_000;
 

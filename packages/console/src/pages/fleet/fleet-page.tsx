@@ -38,7 +38,7 @@ export function FleetPage(): ReactNode {
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { asOf, problems = [] } = data;
   const shared = sharedProblems(clusters);
-  // A problem of the fleet itself becomes the headline, unless a cluster is critical.
+  // A problem of the fleet's own services becomes the headline, unless a cluster has a critical problem.
   const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">

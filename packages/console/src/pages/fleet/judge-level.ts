@@ -4,13 +4,14 @@ import type { Level } from '../cluster/judge-safety.ts';
 /** The groups of the fleet table, in the order in which they are shown: critical, warning, unknown and healthy. */
 export const LEVELS = ['bad', 'look', 'unknown', 'fine'] as const satisfies readonly Level[];
 
-/** A cluster with the level by which the fleet page counts, filters and groups it. */
+/** A cluster with its health level (critical, warning, unknown or healthy). The fleet page counts, filters and groups clusters by level. */
 export type JudgedCluster = FleetCluster & { level: Level };
 
 /**
- * Returns the level of a cluster. The API reports the urgency `fine` for every cluster without a known problem, even if the cluster could
- * not be checked. As in `etcd-ops status`, a cluster is healthy only if both its backups and its etcd have passed their checks.
- * @param isOld Whether the list is stale. Known problems are still shown then, but no cluster is known to be healthy.
+ * Returns the health level of a cluster. The API reports the urgency `fine` for every cluster without a known problem, even if the cluster
+ * could not be checked. As in `etcd-ops status`, a cluster is healthy only if both its backups and its etcd have passed their checks.
+ * @param isOld Whether the list of clusters is stale. With a stale list, known problems are still shown, but no cluster is shown as
+ * healthy.
  */
 export function judgeLevel(
   { urgency, isUnconfirmed, invariants }: Pick<FleetCluster, 'urgency' | 'isUnconfirmed' | 'invariants'>,

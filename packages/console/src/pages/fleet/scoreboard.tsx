@@ -31,7 +31,8 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
   const [isInteracting, setIsInteracting] = useState(false);
   const ordered = useSteadyOrder(clusters, isInteracting);
   const rows = useMemo(() => rowsOf(ordered), [ordered]);
-  // Measure the table's offset again when the problems shared by several clusters change. They are shown above the table, and move it.
+  // Measure the table's position again when the list of problems that several clusters share changes. That list is above the table, so it
+  // moves the table up or down.
   useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
   const virtual = useVisibleRows(rows, top);
   const { current, setCurrent, onKeyDown } = useArrowKeys(rows, {

@@ -28,7 +28,8 @@ export function useSearch(cluster: string | undefined): Search {
   const [isRead, setRead] = useState(kept.id === undefined);
   useEffect(() => {
     if (isRead) return;
-    // If another replica responds or the server has restarted, the text is lost and the field stays empty.
+    // Only the server process that received the search text has it. If another replica of the server responds, or the server has restarted,
+    // the text is lost and the search field stays empty.
     void ask<{ text: string }>(`searches/${id}`)
       .then(
         (found) => setText((typed) => typed || found.text),

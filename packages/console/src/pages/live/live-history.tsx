@@ -45,8 +45,8 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     staleTime: Infinity,
   });
   const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
-  // The versions from the backups are loaded page by page. While more pages remain, hide etcd's versions that are older than the oldest
-  // loaded version. Otherwise the merged list would have holes.
+  // The versions from the backups are loaded page by page, newest first. Until all pages are loaded, hide any version from etcd that is
+  // older than the oldest version loaded so far. Otherwise the merged list would have holes.
   const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
   const versions = mergeVersions(
     data?.versions.filter(({ revision }) => revision >= oldest) ?? [],

@@ -40,8 +40,8 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
-    // Ask for confirmation before discarding unsaved text. The automatic check runs only when the URL changes, and the form for a new key
-    // is not part of the URL.
+    // Ask for confirmation before discarding unsaved text. The console normally asks when the URL changes, but closing the form for a new
+    // key does not change the URL.
     if (newKey !== undefined && !mayLeave()) return;
     setNewKey(undefined);
     go({ ...place, key: chosen });

@@ -41,7 +41,7 @@ export function NowStrip(props: {
   const queries = useQueryClient();
   const answersMs = useOldestAnswer();
   // Determine the age of the data on the page. The console polls etcd's current revision, and the keys are up to date as long as that
-  // revision is unchanged. The members page ignores that poll, because it fails without a quorum.
+  // revision is unchanged. The members page ignores the result of this polling, because the polling fails without a quorum.
   const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
   const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);

@@ -35,8 +35,9 @@ export interface TextEditorProps {
 }
 
 /**
- * An editor for values. It is rendered in a shadow tree, because the content security policy forbids inline styles. The style-mod library
- * uses constructed style sheets in a shadow root, but a `<style>` element in a document.
+ * An editor for values. It is rendered in a shadow tree because of the content security policy, which forbids inline styles. In a normal
+ * document, the editor's style-mod library would add a forbidden `<style>` element. In a shadow tree, it uses constructed style sheets,
+ * which are allowed.
  */
 export function TextEditor({ label, text, onChange, onSave, focuses = true, isLocked }: TextEditorProps): ReactNode {
   const host = useRef<HTMLDivElement>(null);

@@ -32,7 +32,7 @@ export interface Writes {
 export function useWrites(cluster: string): Writes {
   const texts = useLiveTexts();
   const queries = useQueryClient();
-  // Keep a copy of the notice in the browser's history, so that the user can still undo the write after a reload.
+  // Keep a copy of the notice about the last write in the browser's history, so that the user can still undo that write after a reload.
   const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
   const setNotice = (newNotice: Notice | undefined, undo: Notice['undo'] = []): void => {

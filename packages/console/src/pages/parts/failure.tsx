@@ -8,8 +8,8 @@ import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
 /**
- * Returns the advice to show when the console's server is unreachable. A user who came with a one-time link started the server, and can
- * check it. Other users must ask an admin.
+ * Returns the advice to show when the console's server is unreachable. A user who signed in with the one-time link of `etcd-ops ui` is the
+ * person who started the server, and can check it. Other users must ask an admin.
  */
 export function useNoAnswerRemedy(): string {
   const texts = useTexts();

@@ -4,8 +4,8 @@ const HEADINGS = 'h1, h2, h3';
 
 /**
  * Preserves the keyboard focus when the focused element is removed or disabled. Browsers drop the focus in that case, so the next Tab would
- * start at the top of the page. An element that is enabled again gets the focus back. If it was removed, the nearest remaining heading gets
- * the focus.
+ * start at the top of the page. A disabled element gets the focus back when it is enabled again. If the element was removed, the nearest
+ * remaining heading gets the focus.
  */
 export function keepFocus(root: HTMLElement): void {
   let last: HTMLElement | undefined;

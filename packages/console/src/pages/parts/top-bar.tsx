@@ -66,8 +66,8 @@ export function TopBar(props: {
     name: names[page],
     place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
-  // If the console serves a single cluster, add the audit log tab here. In a fleet, that tab is beside the cluster list. A session opened
-  // with a one-time link gets no audit log tab, because its user can read the log in the terminal.
+  // If the console serves a single cluster, add the audit log tab here. In a fleet, that tab is beside the cluster list. A user who signed
+  // in with the one-time link of `etcd-ops ui` gets no audit log tab, because that user can read the log in the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }

@@ -30,8 +30,8 @@ export async function beginOnHosts(
   order: HostRestoreOrder,
   { revision, timeline }: Pick<HostRestorePlan, 'revision' | 'timeline'>,
 ): Promise<Begun> {
-  // Plan the restore again. Clients may have seen newer revisions since the preview, and the bumped revision (`continuesAt`) must be higher
-  // than those too.
+  // Plan the restore again. The restored cluster must start at a revision (`continuesAt`) above all revisions that clients have seen, and
+  // clients may have seen newer revisions since the preview.
   const plan = await planOn(send, { ...order, revision, timeline });
   const { initialCluster, hosts } = order;
   const starts = hosts.map(async (host) => await startOn(send, { plan, initialCluster }, host));

@@ -66,8 +66,8 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
 }
 
 /**
- * Recreates the error objects of a restore after a page reload, because JSON preserves only an error's `problem` field. A request that was
- * still pending at the reload also gets an error, because its response will never arrive.
+ * Recreates the error objects of a restore after a page reload. The state was saved as JSON, which preserves only an error's `problem`
+ * field. A request that was still pending at the reload also gets an error, because its response will never arrive.
  */
 function revived(begun: Begun): Begun {
   const starts = begun.starts.map((start): HostStart => {

@@ -34,7 +34,9 @@ export function Choice(props: {
   );
 }
 
-/** Offers the points in time to restore: the newest, the one chosen on the timeline, and the named pins. */
+/**
+ * Offers the points in time to restore: the newest one, the one chosen on the chart of the backups, and the named restore points (pins).
+ */
 export function WhichMoment(props: {
   place: ClusterPlace;
   moment: Moment | undefined;

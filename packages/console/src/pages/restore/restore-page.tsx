@@ -68,14 +68,16 @@ function Wizard({
 }: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
-  /** The point in time from the URL. It is set only if the user has chosen to restore the newest backup instead. */
+  /**
+   * The point in time from the URL, which the page is ignoring. It is set only if the user has chosen to restore the newest backup instead.
+   */
   const [passedOver, setPassedOver] = useKept<string | undefined>('passedOver', undefined);
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
   /**
-   * The point in time whose download has started. It is stored so that it does not follow the newest backup. Otherwise each new backup
-   * would make the server write another snapshot file.
+   * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
+   * backup would make the server write another snapshot file.
    */
   const [begun, setBegun] = useState<Point>();
   const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;

@@ -38,8 +38,8 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /**
-   * The point in time whose download has started. It is stored so that it does not follow the newest backup. Otherwise each new backup
-   * would make the server write another snapshot file.
+   * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
+   * backup would make the server write another snapshot file.
    */
   const [begun, setBegun] = useState<Point>();
   const [token] = useState(newClusterToken);

@@ -96,7 +96,7 @@ export function AnotherRestore({ onClick }: { onClick: () => void }): ReactNode 
   );
 }
 
-/** Where a restorer wrote a snapshot file, and how to check it. */
+/** Shows where the restorer service wrote a snapshot file, and how to verify the file. */
 function FileFacts({ file: { path, bytes, sha256 } }: { file: NonNullable<TaskState['file']> }): ReactNode {
   const texts = useRestoreTexts();
   return (

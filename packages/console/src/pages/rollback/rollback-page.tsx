@@ -77,8 +77,9 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     refetch,
     isFetching,
   } = useQuery({
-    // Every write refetches the queries whose query key begins with `plan`. Use a different query key when reverting a key's most recent
-    // change. Otherwise the page would refetch after the rollback, and offer to revert the rollback itself.
+    // After every write, the console refetches the queries whose TanStack query key begins with `plan`. When reverting an etcd key's most
+    // recent change, use a different query key. Otherwise the page would refetch after the rollback, and offer to revert the rollback
+    // itself.
     queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
     queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
     enabled: at !== undefined,
@@ -86,8 +87,8 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     staleTime: 0,
     gcTime: 0,
   });
-  // Before a rollback writes, it pins the current state in the backups, so that the rollback can be undone. If the state cannot be pinned,
-  // the page offers only the CLI command.
+  // Before a rollback writes, it protects (pins) the backup of the current state from deletion, so that the rollback can be undone. If that
+  // is not possible, the page offers only the CLI command.
   const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
   return (
     <main className="undelete rollback">

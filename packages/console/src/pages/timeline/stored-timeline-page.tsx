@@ -14,8 +14,8 @@ import { useReach } from './use-reach.ts';
 
 /**
  * The start page for a repository or snapshot file that the console reads directly. No service monitors the cluster in this case, so the
- * console finds problems by polling the members itself. It learns of deletion alarms from the repository, where each alarm has pinned the
- * revision before the deletion.
+ * console finds problems by polling the members itself. It learns of deletion alarms from the repository, where each alarm has left a
+ * marker (a pin) that protects the revision before the deletion.
  */
 export function StoredTimelinePage(props: {
   place: ClusterPlace;

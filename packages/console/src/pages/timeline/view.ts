@@ -1,7 +1,7 @@
 import type { Activity, Timeline } from '@etcd-ops/http-api';
 import { DAY_MS } from '../base/times.ts';
 
-/** The time span of the timeline. */
+/** The time span that the chart of the backups shows. */
 export interface View {
   fromMs: number;
   toMs: number;
@@ -116,8 +116,8 @@ export interface TimelineEvent {
 }
 
 /**
- * Returns the events that the keys `[` and `]` step through, oldest first: deletions, gaps in the backups, restores (`forks`) and pinned
- * revisions.
+ * Returns the events that the keyboard shortcuts `[` and `]` step through, oldest first: deletions, gaps in the backups, restores (`forks`)
+ * and revisions that are protected from deletion (`pins`).
  */
 export function eventsOf({ gaps, forks, pins }: Timeline, bursts: Activity['bursts']): TimelineEvent[] {
   const points = [

@@ -174,8 +174,8 @@ function useSelectionName(select: Selection, { place, timeline, moment }: Undele
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const time = 'deletion' in select ? moment?.time : undefined;
-  // Start the search for the deletion slightly before the chosen point in time. That point precedes the deletion, but its timestamp may be
-  // equal to the deletion's or slightly later.
+  // Start the search for the deletion slightly before the chosen point in time. The chosen revision comes before the deletion, but the time
+  // recorded for that revision may be equal to the deletion's time, or even slightly later.
   const query =
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
   const { data } = useDeleted(place.cluster, timeline, query);

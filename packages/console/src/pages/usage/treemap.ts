@@ -16,7 +16,8 @@ interface Space {
 
 /**
  * Divides an area among items in proportion to their sizes, with rectangles close to squares. The method is "Squarified Treemaps" by Bruls,
- * Huizing and van Wijk: rows along the shorter side take items as long as that improves the worst rectangle.
+ * Huizing and van Wijk. Rectangles are laid out in rows along the shorter side of the free space. Items are added to a row as long as that
+ * improves the row's worst aspect ratio.
  * @param items Largest first.
  * @param ratio Width of the map divided by its height.
  */
