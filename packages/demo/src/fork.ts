@@ -37,8 +37,8 @@ export interface ForkResult {
  * received new writes. The replacement has the same IDs, and a higher revision than the last captured revision. So a watch that simply
  * continued from the next revision would silently join two histories.
  *
- * The services restart with only their stored state. They must detect the divergence, leave the first timeline unchanged, and begin a
- * second timeline from which the newest state can be restored.
+ * The services restart with only their stored state. They must detect the divergence, and leave the existing backup history (timeline)
+ * unchanged. They must then begin a second timeline, from which the newest state can be restored.
  */
 export async function proveFork(scene: {
   stage: Stage;

@@ -47,8 +47,8 @@ export class Load {
     ] as const) {
       await this.#grant(ttlSeconds, keys);
     }
-    // This TTL is long enough to put the lease's keys even on a slow machine. It is short enough that the lease expires before the state of
-    // the live cluster is read.
+    // This TTL is long enough for the lease's keys to be written, even on a slow machine. It is short enough for the lease to expire before
+    // the demo reads the state of the live cluster.
     await this.#grant(4, 10);
     await this.#grant(1800, 0);
     for (let index = 0; index < SECRETS; index++) {

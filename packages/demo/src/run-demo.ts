@@ -29,7 +29,7 @@ const REQUESTS_BEFORE = 1_200;
 const REQUESTS_DURING_MAX = 1_000_000;
 const REQUESTS_AFTER = 150;
 const LAG_SAMPLE_PERIOD_MS = 100;
-/** How long the load runs in each phase of deltas, before and after the compaction of the cluster. */
+/** How long the demo writes to etcd while deltas are being uploaded. It does so twice: before and after it compacts the cluster. */
 const STREAMING_MS = 3_500;
 
 /** State of the live cluster, recorded before its loss. */

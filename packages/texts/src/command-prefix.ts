@@ -38,8 +38,9 @@ export function composeCall(prefix = commandPrefix()): string | undefined {
 }
 
 /**
- * Rewrites the commands in a text so that they can be pasted in this deployment. Texts are written with plain `etcd-ops`, because they are
- * stored and sent between processes. The prefix is added only when a text is shown.
+ * Rewrites the commands in a text so that they can be pasted in this deployment, for example by starting them with `docker compose run`.
+ * Texts are written with plain `etcd-ops`, because they are stored and sent between processes. The deployment's prefix is added only when a
+ * text is shown.
  */
 export function withCommandPrefix(text: string, prefix = commandPrefix()): string {
   if (prefix === '') return text;
@@ -56,7 +57,7 @@ function prefixCommand(program: string, rest: string, prefix: string): string {
     return program === 'nats req' || program === 'etcd-ops service' ? command : `${prefix} ${words}`;
   }
   if (program === 'nats req') return `${compose} run ${runOptions}nats-box ${command}`;
-  // Without --no-deps, `up` would also apply a clusters.yaml that is being edited.
+  // Without --no-deps, `docker compose up` would also apply clusters.yaml, which the user may still be editing.
   if (program === 'etcd-ops service') return `${compose} up --wait --no-deps${rest}`;
   // Use the Compose service `apply`, because only that service has the flags that name the fleet file.
   if (words === 'apply') return `${compose} run ${runOptions}apply`;

@@ -50,8 +50,8 @@ export class BackdatedBackups {
     const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
     const clusterId = BigInt(header.cluster_id).toString(16);
-    // Write the record that describes the cluster, as the uploader service does before its first full snapshot. Without the record, the
-    // daemon would assume that it had been lost.
+    // Write the record that describes the cluster, as the uploader service does before its first full snapshot. If backups existed without
+    // this record, the daemon would assume that the record had been lost.
     const record = encodeClusterRecord({
       version: 1,
       kind: 'cluster',

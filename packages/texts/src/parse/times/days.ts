@@ -48,7 +48,7 @@ export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
   if (chinese !== undefined) return dateOf(chinese[0], chinese[1], chinese[2]);
   const named = phrase.take(DAY_MONTH_YEAR);
   if (named !== undefined) return dateOf(named[2], monthNumber(named[1]!), named[0]);
-  // Two numbers joined by a dot are a time of day in some countries, so a date in that form must have a year.
+  // In some countries, two numbers joined by a dot, such as `14.05`, are a time of day. A date with dots must therefore include a year.
   const [first, sign, second, year] =
     phrase.take(/(?<![\d:.])(\d\d?)([-/.])(\d\d?)\2(\d{4})(?!\d)/) ??
     phrase.take(/(?<![\d:./-])(\d\d?)([-/])(\d\d?)(?![\d:./-])/) ??

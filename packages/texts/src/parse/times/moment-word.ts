@@ -7,7 +7,7 @@ import { DAY_MS } from './zones.ts';
 export type MomentWord =
   | { kind: 'live' }
   | { kind: 'latest' }
-  /** The name or id of a pin. Whether the pin exists is checked later, in the repository. */
+  /** The name or id of a pin, which is a saved point in time. Whether the pin exists is checked later, in the repository. */
   | { kind: 'snapshot'; key: string }
   | ({ kind: 'time' } & TypedTime)
   | {
@@ -57,8 +57,8 @@ function isName(word: string): boolean {
 }
 
 /**
- * Parses the name of a new pin. It rejects a name that would also parse as a point in time, so that creating a pin never changes the
- * meaning of an existing command line.
+ * Parses the name of a new pin (a named, protected backup). It rejects a name that would also parse as a point in time, such as a date or a
+ * revision. Creating a pin therefore never changes the meaning of an existing command line.
  * @throws ValueError
  */
 export function parsePinName(typed: string): string {

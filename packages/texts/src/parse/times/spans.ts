@@ -30,7 +30,7 @@ const FUTURE = /^(?:(?:now ?)?\+ ?|in )(.+)$|^(.+?) ?(?:from now|later|[以之]?
 
 /**
  * Parses a time that is relative to now: `10m`, `1h30m`, `-10m`, `now-1h`, `half an hour ago`, `10分钟前`, `in 3 days`.
- * @param sign The direction of a span that does not state its own.
+ * @param sign Whether a text without a direction, such as `10m`, means the past (-1) or the future (1).
  * @returns undefined for any other text.
  */
 export function parseFromNow(text: string, nowMs: number, sign: 1 | -1): number | undefined {

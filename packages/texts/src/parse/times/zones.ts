@@ -65,8 +65,8 @@ const AMBIGUOUS: Readonly<Record<string, readonly string[]>> = {
   gst: ['Asia/Dubai', 'Atlantic/South_Georgia'],
 };
 /**
- * Abbreviations that usually mean a North American time zone, but that the Unix command `date` also prints for a zone elsewhere. Each list
- * begins with that other zone. The abbreviation is treated as ambiguous only for users in that zone.
+ * Abbreviations that usually mean a North American time zone, but that the Unix command `date` also prints for a zone outside North
+ * America. Each list begins with the zone outside North America. The abbreviation is treated as ambiguous only for users in that zone.
  */
 const AMBIGUOUS_LOCALLY: Readonly<Record<string, readonly string[]>> = {
   pst: ['Asia/Manila', 'America/Los_Angeles'],
