@@ -30,7 +30,7 @@ export interface BusOptions {
   currentToken?: () => string;
   user?: string;
   pass?: string;
-  /** Path of a file that contains the token. Like all files in these options, it is read again at every connection attempt. */
+  /** Path of a file that contains the token. Every file that these options name is read again at each connection attempt. */
   tokenFile?: string;
   /** File with the password of `user`. */
   passwordFile?: string;
@@ -63,7 +63,7 @@ const PING_INTERVAL_MS = 2_500;
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Timeout for requests that a running server answers within milliseconds. */
 const QUICK_REQUEST_TIMEOUT_MS = 500;
-/** Timeout for purges: purging gigabytes takes seconds, every other request about a millisecond. */
+/** Timeout for purging a stream. Purging gigabytes takes seconds, whereas other NATS requests take about a millisecond. */
 const SLOW_REQUEST_TIMEOUT_MS = 30_000;
 
 /**
@@ -81,7 +81,7 @@ export async function connectBus(options: BusOptions): Promise<Bus> {
   }
 }
 
-/** A NATS connection with JetStream. The code that opened it closes it. */
+/** A NATS connection with JetStream. The code that opens the connection is responsible for closing it. */
 export class Bus implements AsyncDisposable {
   readonly nc: NatsConnection;
   readonly js: JetStreamClient;
@@ -238,7 +238,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
     pingInterval: stretched(options.pingIntervalMs ?? PING_INTERVAL_MS),
     maxPingOut: 2,
     timeout: stretched(options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS),
-    // Turn off the stack trace that the client records for every request, because recording it costs more than the request itself.
+    // The NATS client records a stack trace for every request by default. Turn this off, because it costs more than the request itself.
     noAsyncTraces: true,
     ...(token === undefined ? {} : { token }),
     // Omit `user` if there is a password file. If `user` were passed together with an authenticator, the client would send the user name
@@ -254,8 +254,8 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
 function authenticatorOf(options: BusOptions): Pick<ConnectionOptions, 'authenticator' | 'ignoreAuthErrorAbort'> {
   const { currentToken } = options;
   const authenticator = currentToken === undefined ? fileAuthenticator(options) : tokenAuthenticator(currentToken);
-  // Without `ignoreAuthErrorAbort`, two failed logins in a row would close the connection permanently, although a renewed credentials file
-  // may work.
+  // By default, the NATS client closes the connection permanently after two failed logins in a row. `ignoreAuthErrorAbort` makes the client
+  // keep trying, because the credentials file may be renewed.
   return authenticator === undefined ? {} : { authenticator, ignoreAuthErrorAbort: true };
 }
 

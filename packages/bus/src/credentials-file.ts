@@ -16,7 +16,7 @@ import { decodeLines, decodePassword, EtcdOpsError, NotTextError } from '@etcd-o
 export function credentialsFileAuthenticator(path: string): Authenticator {
   return reloadingAuthenticator(path, (bytes) => {
     const authenticate = credsAuthenticator(new TextEncoder().encode(decodeLines(bytes)));
-    // Validates the JWT and the seed now. Otherwise, a file without one of them would only cause an unexplained login failure later.
+    // Validate the JWT and the nkey seed now. If the file is missing either, the login would otherwise fail later without an explanation.
     authenticate('');
     return authenticate;
   });

@@ -4,8 +4,8 @@ import { deliverySchema, type Delivery } from './messages/notice.ts';
 import { STATE_BUCKET } from './names.ts';
 
 /**
- * The key of the delivery status in the state bucket. It begins with `notify`, because the NATS permissions of version 0.5 already let
- * schedulers write such keys.
+ * The key in the NATS state bucket that records which notification channels are failing. The key begins with `notify`, because the NATS
+ * permissions of etcd-ops 0.5 already let schedulers write keys with that prefix.
  */
 const KEY = 'notify.delivery';
 

@@ -15,7 +15,7 @@ export interface Stored<T> {
   value: T;
   /** Revision of the entry. Pass it to `update` or `delete` for a compare-and-set. */
   revision: number;
-  /** Fields that this version of etcd-ops does not know. `update` preserves them if the document that was read is passed as `before`. */
+  /** Fields that this version of etcd-ops does not know. To preserve them, pass this object as the `before` argument of `update`. */
   unknown: readonly UnknownField[];
 }
 
@@ -24,7 +24,7 @@ export type Change<T> =
   | { kind: 'deleted'; key: string }
   | { kind: 'invalid'; key: string; error: EtcdOpsError };
 
-/** Pause before a compare-and-set is retried. A concurrent write reaches a majority of the replicas within milliseconds. */
+/** Pause before retrying a compare-and-set that collided with another write. That write is replicated within milliseconds. */
 const IN_FLIGHT_PAUSE_MS = 10;
 
 /**
@@ -36,8 +36,9 @@ const SILENCE_MS = 2_000;
 
 const CONSUMER_TRIES_MAX = 4;
 /**
- * Number of extra attempts, with a short timeout, to create a consumer on a NATS cluster. Together with the normal attempts there are nine.
- * With one of three nodes down, the chance that all nine fail is 1 in 20,000.
+ * Number of extra attempts, with a short timeout, to create a consumer on a NATS cluster. An attempt fails if NATS places the consumer on a
+ * node that is down. The extra and the normal attempts add up to nine. With one of three nodes down, the chance that all nine fail is 1 in
+ * 20,000.
  */
 const QUICK_CONSUMER_TRIES = 5;
 

@@ -23,9 +23,9 @@ export async function fleetId(bus: Bus): Promise<string> {
 }
 
 /**
- * Returns the `fleetId`, and a number that increases with each change of a cluster's configuration. After a deliberate edit, the id is the
- * same and the number is higher. Callers can therefore distinguish an edit from other causes of changed settings: a different host, a new
- * NATS server, or a disk that was rolled back.
+ * Returns the installation's ID (`fleetId`), and a number that increases whenever a cluster's configuration changes. After a user edits the
+ * configuration, the ID is unchanged and the number is higher than before. Callers can therefore distinguish an edit from other causes of
+ * changed settings: a different host, a new NATS server, or a disk that was rolled back.
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
 export async function readSpecSource(bus: Bus): Promise<{ fleet: string; sequence: number }> {

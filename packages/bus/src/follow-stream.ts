@@ -7,7 +7,7 @@ import { createReadingConsumer, deleteReadingConsumer } from './reading-consumer
 
 export interface FollowOptions {
   stream: string;
-  /** A subject filter that matches every subject of the stream. The NATS permissions refer to this filter. */
+  /** A subject filter that matches every subject of the stream. The NATS permissions name this exact filter. */
   filter: string;
   /** First sequence to read; default: the oldest message. */
   from?: number;

@@ -5,7 +5,10 @@ import { STATE_BUCKET } from './names.ts';
 
 const KEY = 'apply.last';
 
-/** Returns the outcome of the last `apply`. A daemon's NATS has no such record, because a daemon registers its clusters without `apply`. */
+/**
+ * Returns the outcome of the last `etcd-ops apply`. The private NATS server of a single daemon has no such record, because the daemon
+ * registers its clusters without `apply`.
+ */
 export async function readLastApply(bus: Bus): Promise<LastApply | undefined> {
   return (await new Documents(bus, STATE_BUCKET, lastApplySchema).get(KEY))?.value;
 }

@@ -17,10 +17,10 @@ export async function leaderInfo(bus: Bus, stream: string, subjects?: string): P
 }
 
 /**
- * Returns whether a follower sent this answer. A follower answers with its own, older state in two cases: while it knows no leader, and for
- * ten seconds after its start if it was the stream's first leader. A server that knows the leader omits itself from `replicas`, so the
- * leader appears in that list only in a follower's answer. Sources: `jsStreamInfoRequest` in server/jetstream_api.go and `clusterInfo` in
- * server/jetstream_cluster.go of nats-server 2.10.
+ * Returns whether this stream info came from a NATS follower instead of the stream's leader. A follower answers with its own, older state
+ * in two cases: while it knows no leader, and for ten seconds after it starts if it was the stream's first leader. The answering server
+ * omits itself from `replicas` if it knows the leader. An answer that lists the leader in `replicas` therefore comes from a follower.
+ * Sources: `jsStreamInfoRequest` in server/jetstream_api.go and `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
  */
 function isOfFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
   return config.num_replicas > 1 && (!leader || replicas.some(({ name }) => name === leader));

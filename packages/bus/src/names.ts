@@ -8,11 +8,11 @@ export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 
 export type TaskKind = (typeof TASK_KINDS)[number];
 
 /**
- * The kinds for which one cluster can have several tasks in the queue at a time. The NATS subject of such a task ends with the task's id.
+ * The kinds of task of which one cluster can have several in the queue at a time. The NATS subjects of these tasks end with the task's ID.
  */
 const KINDS_WITH_ID: readonly TaskKind[] = ['restore', 'verify'];
 
-/** The default pool, which every worker of a kind serves. Other pools are labels that route tasks to certain hosts. */
+/** The default worker pool, whose tasks any worker may run. Every other pool is a label that routes tasks to certain hosts. */
 export const ANY_POOL = 'any';
 
 export const TASKS_STREAM = 'ETCDOPS_TASKS';
@@ -28,9 +28,9 @@ export const JOBS_BUCKET = 'etcdops_jobs';
 
 /** Users who sign in to the console with a password. */
 export const USERS_BUCKET = 'etcdops_users';
-/** Sessions of the console that ended before they expired. */
+/** The bucket of web console sessions that were revoked before they expired. */
 export const ENDED_BUCKET = 'etcdops_ended';
-/** Actions of users of the console. */
+/** The stream that holds the audit log of the web console. */
 export const AUDIT_STREAM = 'ETCDOPS_AUDIT';
 export const AUDIT_SUBJECTS = 'etcdops.audit.>';
 
@@ -63,7 +63,7 @@ export interface TaskAddress {
   kind: TaskKind;
   pool: string;
   cluster: string;
-  /** The destination of a copy task. The queue holds one copy task for each destination of a cluster. */
+  /** The secondary store to which a copy task copies backups. The queue holds one copy task for each secondary store of a cluster. */
   destination?: string;
 }
 
@@ -80,8 +80,8 @@ export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
 
 /** Returns the last part of a task's subject. It distinguishes tasks of the same kind and cluster that may be queued at the same time. */
 function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
-  // Check the id first. A restore task may also name a destination, but only as the store to read from. That destination is not part of the
-  // restore's subject.
+  // Check for task kinds with an ID before looking at the destination (a secondary store). A restore task may name a destination too, but
+  // only as the store to read from, and its subject must not include that destination.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
 }
@@ -92,7 +92,10 @@ export function clusterOfTask(subject: string): string | undefined {
   return decodeClusterName(tokens[tokens[1] === 'task' ? 4 : 3] ?? '');
 }
 
-/** Returns the subject filter for the workers of a kind and pool. These filters never overlap, as NATS requires on a work queue. */
+/**
+ * Returns the subject filter with which workers receive the tasks of one kind and worker pool. These filters never overlap, as NATS
+ * requires on a work queue.
+ */
 export function taskFilter(kind: TaskKind, pool: string): string {
   return `etcdops.task.${kind}.${clusterToken(pool)}.>`;
 }
@@ -151,7 +154,10 @@ export function clusterKey(cluster: string): string {
   return clusterToken(cluster);
 }
 
-/** Prefix of watcher keys in the owners' bucket. They cannot collide with cluster keys, because a cluster's token contains no dot. */
+/**
+ * The key prefix for watchers in the NATS bucket that records which watcher owns each cluster. The bucket's other keys are encoded cluster
+ * names, which contain no dot, so the keys cannot collide.
+ */
 export const WATCHERS_PREFIX = 'watcher.';
 
 /** Key of a watcher's heartbeat. */
@@ -159,7 +165,7 @@ export function watcherKey(watcher: string): string {
   return `${WATCHERS_PREFIX}${clusterToken(watcher)}`;
 }
 
-/** Returns the key prefix of the instance records in the owners' bucket, for one service or for all services. */
+/** Returns the key prefix under which running service instances register in the NATS bucket of owners, for one service or for all. */
 export function instancesPrefix(service?: string): string {
   return service === undefined ? 'instance.' : `instance.${service}.`;
 }
@@ -177,8 +183,8 @@ export function positionKey(cluster: string): string {
 }
 
 /**
- * Returns the key that stores the state for detecting mass deletions in a cluster. The key is prefixed with the key of the cluster's upload
- * position. In every version of etcd-ops, the NATS permissions let uploaders write keys with that prefix.
+ * Returns the KV key of the state for detecting mass deletions in a cluster. This key begins with the key that records the cluster's upload
+ * progress. The reason is that the NATS permissions of every etcd-ops version already let uploaders write keys with that prefix.
  */
 export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;

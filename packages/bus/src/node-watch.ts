@@ -17,7 +17,9 @@ import { BUS_READS } from './retry-read.ts';
 const OF_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
 const CORE_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
 const OPS_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
-/** Each check reads about this many healthy streams. In a large fleet, the checks rotate through the streams. */
+/**
+ * Each check of the NATS nodes reads about this many healthy streams. If there are more streams, successive checks take them in rotation.
+ */
 const STREAMS_IN_TURN = 50;
 /**
  * A follower that has not responded for this long counts as down. Followers respond every second, but NATS may take minutes to mark a
@@ -83,7 +85,7 @@ export function readReplicas(
 ): StreamReading {
   const written = state.last_seq - (before?.lastSequence ?? state.last_seq);
   const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
-    // A leader that has never had contact with a follower reports 0 for `active`.
+    // A follower that has never been in contact with the stream's leader has 0 in `active`.
     const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
     // Do not report a follower if the only messages that it is missing were written since the last check. Under load, even a healthy
     // follower is rarely fully up to date.

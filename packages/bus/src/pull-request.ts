@@ -85,8 +85,8 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
       reply: inbox,
     });
     const reason = await ended;
-    // Messages may still arrive for a cancelled request. They may also arrive for a request that missed its heartbeats, because the node
-    // may merely be slow.
+    // Messages may still arrive for a cancelled pull request. They may also arrive after the server's heartbeats for the request have
+    // stopped, because the NATS node may merely be slow.
     const mayStillWait = reason === 'cancelled' || (reason === 'lost' && hasHeartbeat);
     // Draining collects the messages that are still in transit. Otherwise they would be redelivered only after their acknowledgement
     // timeout.

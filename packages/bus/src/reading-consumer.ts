@@ -4,15 +4,18 @@ import { cancelled, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 
 const TRIES_MAX = 7;
-/** Number of initial attempts that use a short timeout. A running server answers within milliseconds, and a dead server never answers. */
+/**
+ * How many of the first attempts to create a consumer use a short timeout. Waiting longer would not help: a running server answers within
+ * milliseconds, and a dead server never answers.
+ */
 const QUICK_TRIES = 3;
 const PAUSE_MS = 100;
 
 export interface ReadingConsumerOptions {
   stream: string;
-  /** Names the reader in errors. */
+  /** Describes the reader, for use in error messages. */
   what: string;
-  /** The consumer's subject filter. The NATS permissions refer to this filter. */
+  /** The consumer's subject filter. The NATS permissions name this exact filter. */
   filter: string;
   /** Where delivery starts. */
   start: Pick<ConsumerConfig, 'deliver_policy'> & Partial<ConsumerConfig>;
@@ -37,7 +40,7 @@ export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOp
       const jsm = await (attempt <= QUICK_TRIES ? bus.quickJsm() : bus.jsm());
       await jsm.consumers.add(stream, {
         ...start,
-        // NATS permissions can restrict the filter only if the consumer has a name.
+        // Give the consumer a name. NATS permissions can restrict the subject filter only for named consumers.
         name,
         filter_subject: filter,
         ack_policy: AckPolicy.None,
@@ -59,7 +62,10 @@ export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOp
   }
 }
 
-/** Deletes the consumer without waiting; the server removes a leftover one after its idle time. */
+/**
+ * Requests the deletion of a consumer, and does not wait for the reply. If the request fails, the server removes the consumer once it has
+ * been idle.
+ */
 export function deleteReadingConsumer(bus: Bus, stream: string, name: string): void {
   if (!bus.connected) return;
   bus.jsm().then(

@@ -7,7 +7,8 @@ export const BUS_READS = { readsAhead: 16 };
 const PATIENCE_MS = { election: 30_000, loneServer: 10_000 };
 
 /**
- * Retries a read until NATS answers or refuses it, or the connection is lost. A stream does not answer during its leader election.
+ * Retries a read until NATS returns a result, NATS refuses the read, or the connection is lost. Retries are needed because a stream does
+ * not answer during its leader election.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
  */
 export async function retryRead<T>(

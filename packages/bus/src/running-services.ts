@@ -12,12 +12,12 @@ export type RunningServices = Record<string, boolean>;
 interface ConsumerPage {
   /** Set if the request was refused. The list of consumers is then empty. */
   error?: ApiError;
-  /** Before 2.10.4, a consumer that is being deleted is listed as null. */
+  /** Before nats-server 2.10.4, a consumer that is being deleted is listed as null. */
   consumers: (ConsumerInfo | null)[];
   /** The consumers whose node did not answer. */
   missing?: string[];
   total: number;
-  /** The size of a full page: 256. */
+  /** The maximum number of consumers on one page, which is 256. */
   limit: number;
 }
 

@@ -15,7 +15,7 @@ import { ownerSchema, type Owner } from './messages/owner.ts';
 import { positionSchema, type Position } from './messages/position.ts';
 import { CLUSTERS_BUCKET, ENDED_BUCKET, JOBS_BUCKET, OWNERS_BUCKET, STATE_BUCKET, USERS_BUCKET } from './names.ts';
 
-/** The specs of the managed clusters, keyed by `clusterKey`. */
+/** The backup configurations (specs) of the managed clusters, keyed by `clusterKey`. */
 export function clusterSpecs(bus: Bus): Documents<ClusterSpec> {
   return new Documents<ClusterSpec>(bus, CLUSTERS_BUCKET, clusterSpecSchema);
 }
@@ -36,14 +36,14 @@ export function instances(bus: Bus): Documents<Instance> {
 const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
 
 /**
- * Reads only the watcher's name from each entry of `owners`. Validating whole entries is avoided, because it would take as much CPU time as
- * a watcher spends on renewing its own entries.
+ * Reads only the watcher's name from each entry of `owners`, which records the watcher of each cluster. The other fields are not validated,
+ * to save CPU time. Validating them would cost a watcher as much as renewing all its own entries.
  */
 export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);
 }
 
-/** The upload position of each cluster, keyed by `positionKey`. */
+/** How far each cluster's captured changes have been uploaded, keyed by `positionKey`. */
 export function positions(bus: Bus): Documents<Position> {
   return new Documents<Position>(bus, STATE_BUCKET, positionSchema);
 }
@@ -93,7 +93,7 @@ export function consoleUsers(bus: Bus): Documents<ConsoleUser> {
   return new Documents<ConsoleUser>(bus, USERS_BUCKET, consoleUserSchema);
 }
 
-/** Sessions of the console that ended before they expired. Entries expire SESSION_AGE_MS_MAX after they were written. */
+/** The web console sessions that were revoked before they expired. An entry is kept for SESSION_AGE_MS_MAX after it was written. */
 export function endedSessions(bus: Bus): Documents<EndedSession> {
   return new Documents<EndedSession>(bus, ENDED_BUCKET, endedSessionSchema);
 }

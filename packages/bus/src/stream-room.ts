@@ -17,8 +17,8 @@ const PROBE_STREAM = 'ETCDOPS_ROOM_PROBE';
 /** `StreamMaxReplicas` of nats-server. */
 export const REPLICAS_MAX = 5;
 /**
- * A configuration that NATS always refuses, because its duplicate window exceeds its maximum age. Without `storage`, the server would skip
- * the check of its limits.
+ * A stream configuration that NATS always refuses, because its duplicate window exceeds its maximum age. The field `storage` must be set,
+ * or the server would not check its storage limits.
  */
 const INVALID: Partial<StreamConfig> = { storage: StorageType.File, max_age: 1e9, duplicate_window: 2e9 };
 
@@ -37,8 +37,9 @@ export async function checkStandalone(bus: Bus): Promise<boolean> {
 }
 
 /**
- * Returns how many of `wantedBytes` of JetStream storage are still unreserved, by a binary search to within 1 MiB. It reserves nothing.
- * Returns undefined if that is unknown, as in a cluster with more nodes than replicas, where NATS chooses the nodes of each stream.
+ * Returns how much JetStream storage is still unreserved, up to `wantedBytes`. The amount is found by a binary search, to within 1 MiB, and
+ * nothing is reserved. Returns undefined if the amount is unknown. For example, it is unknown in a NATS cluster with more nodes than
+ * replicas, because NATS then chooses the nodes for each stream.
  */
 export async function measureRoom(bus: Bus, wantedBytes: number, replicas: number): Promise<number | undefined> {
   const isStandalone = await checkStandalone(bus);

@@ -36,7 +36,7 @@ import {
 import { isLackOfRoom } from './stream-room.ts';
 import { isOfLaterTopology, topologyMarker } from './topology-version.ts';
 
-/** Which streams and buckets an account needs; `all` for a NATS with a single account. */
+/** Selects the streams and buckets of one NATS account, CORE or OPS. `all` is for a NATS server with a single account. */
 export type TopologyPart = 'all' | 'core' | 'ops';
 
 export interface TopologyOptions {
@@ -54,8 +54,8 @@ export interface TopologyOptions {
 const MIB = 1024 * 1024;
 const DAY_MS = 86_400_000;
 /**
- * The deduplication window of the queue. A scheduled task is queued only once as long as the clocks of the schedulers differ by less than
- * this time.
+ * The deduplication window of the task queue. Several schedulers may send the same scheduled task. It is queued only once, provided that
+ * their clocks differ by less than this window.
  */
 const DUPLICATE_WINDOW_MS = 120_000;
 /**
@@ -64,8 +64,8 @@ const DUPLICATE_WINDOW_MS = 120_000;
  */
 export const WATCHER_SILENCE_MS = 4_000;
 /**
- * The TTL of the key that assigns a cluster to a watcher. The TTL must be long enough for a watcher with many clusters, which renews each
- * key less often.
+ * The TTL of the key that assigns a cluster to a watcher. A watcher with many clusters renews each of its keys less often, so the TTL must
+ * be long enough for that case.
  */
 export const OWNER_TTL_MS = 20_000;
 /** How long the record of an API request is kept, so that `etcdops.job` can report the request's result. */
@@ -163,7 +163,9 @@ function bucketConfigs(options: TopologyOptions): Config[] {
 }
 
 export interface EventStreamOptions {
-  /** Size limit of the stream, at which the watcher must pause. The server reserves this much disk space. */
+  /**
+   * Size limit of the event stream. When the stream is full, the watcher must stop capturing changes. NATS reserves this much disk space.
+   */
   bytesMax: number;
   replicas?: number | undefined;
 }
@@ -266,7 +268,8 @@ async function ensureStream(bus: Bus, config: Config): Promise<void> {
       await compareOrAdjust(jsm, config, (await readStream(jsm, config.name)) ?? (await addStream(jsm, config)));
       return;
     } catch (error) {
-      // While a node is down, the creation may time out although the stream appears later, so the stream is read again before deciding.
+      // While a NATS node is down, the request to create a stream may time out although the stream is created. So read the stream again
+      // before treating the error as a failure.
       const raced = isApiError(error, API_ERROR.streamNameInUse);
       const waitMs = isLackOfRoom(error) ? ROOM_WAIT_MS : PEERS_WAIT_MS;
       if (isApiError(error, API_ERROR.noPeers) && performance.now() < startMs + waitMs) {

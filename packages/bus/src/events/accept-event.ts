@@ -13,13 +13,13 @@ export interface Expectation {
 }
 
 export type SkipReason =
-  /** The message contains only rows that the reader already has, because a writer repeated them. This is harmless. */
+  /** The reader already has every change in this message, because the publisher sent the changes twice. This is harmless. */
   | 'overlap'
   /** Revisions are missing before this message. An `EventWriter` never skips revisions, so this reason indicates damage and is reported. */
   | 'beyond'
   | 'foreign-cluster'
   | 'foreign-timeline'
-  /** A writer stopped between two parts of a message. This is harmless, because the next writer publishes the rows again. */
+  /** The publisher stopped in the middle of a multi-part message. This is harmless, because the next publisher sends the changes again. */
   | 'incomplete'
   /** The message cannot be decoded. */
   | 'invalid'
@@ -29,8 +29,8 @@ export type SkipReason =
 export type Verdict =
   | { verdict: 'accept'; keepFrom: Revision; next: Expectation }
   /**
-   * The message is a start event, so rows continue from `next`. `contiguous` is false if the rows between the reader's position and `next`
-   * were never captured.
+   * The message is a start event, which announces that capturing continues at position `next`. `contiguous` is false if the changes between
+   * the reader's position and `next` were never captured.
    */
   | { verdict: 'reset'; contiguous: boolean; next: Expectation }
   | { verdict: 'skip'; reason: SkipReason };
@@ -67,8 +67,8 @@ function acceptStart(expected: Expectation | undefined, event: EventHeaders): Ve
   if (timeline === expected.timeline && clusterId !== expected.clusterId) {
     return { verdict: 'skip', reason: 'foreign-cluster' };
   }
-  // After a catch-up, the missed changes have been extracted from a full snapshot. If the extracted changes begin at this reader's
-  // position, the history has no gap.
+  // The cause `caught-up` means that the changes which the watcher missed have been extracted from a full snapshot. If the extracted
+  // changes begin at this reader's position, the history has no gap.
   const known = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
   return { verdict: 'reset', contiguous: timeline === expected.timeline && known <= expected.revision, next };
 }

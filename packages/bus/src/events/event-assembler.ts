@@ -9,11 +9,11 @@ import type { StoredEvent } from './stored-message.ts';
 export type EventRead = EventMessage & {
   /** Stream sequence of the first part. */
   sequence: number;
-  /** The stream sequence of the last part. A delta can end, and the stream can be trimmed, only at the last part of a message. */
+  /** The stream sequence of the message's last part. A delta must not end in the middle of a message, and neither must a purge. */
   lastPartSequence: number;
   /** The random id of the `EventWriter` that published the message, as 32 hex digits. */
   epoch: string;
-  /** The parsed rows. A start event has none. */
+  /** The parsed rows (puts and deletions). The field is absent for a `start` event, which only marks where capturing continues. */
   rows?: RowBlock;
   /** Frees the memory of a large row block at once. The rows must not be read afterwards. */
   free?: () => void;
@@ -87,8 +87,8 @@ function rowsEvent(
     return { ...common, first: headers.first, last, rowBlock: rows.bytes, rows, digest, digestRows };
   }
   const clipped = rowsFrom(rows, keepFrom);
-  // The reader already has every key change in this message, so keep only the lease TTLs. Drop the digest too, because it describes one of
-  // the duplicate revisions.
+  // The reader already has every key change in this message, so keep only the lease TTLs. Also drop the message's digest, which is the hash
+  // of a revision that the reader already has.
   if (last < keepFrom) {
     return {
       ...common,

@@ -35,7 +35,7 @@ const NAMES = {
   payloadBytes: 'Etcdops-Bytes',
 } as const;
 
-/** Encodes a rows event as `row block length u32 LE | row block | lease records`. A start event has no payload. */
+/** Encodes captured changes as `row block length u32 LE | row block | lease records`. A `start` marker has no payload. */
 export function encodePayload(message: EventMessage): Buffer {
   if (message.kind === 'start') return Buffer.alloc(0);
   const length = Buffer.alloc(ROW_BLOCK_LENGTH_BYTES);

@@ -1,8 +1,8 @@
 import { EtcdOpsError, type RowBlock, type LeaseRecord, type Revision } from '@etcd-ops/core';
 
 /**
- * The changes captured from etcd in the whole revisions `first` to `last`. A row is one put or deletion. An event that carries only lease
- * TTLs has `first` = `last` + 1.
+ * The changes captured from etcd in the complete revisions `first` to `last`. A row is one put or deletion. If the event has no rows and
+ * carries only lease TTLs, `first` equals `last` + 1.
  */
 export interface RowsEvent {
   kind: 'rows';
@@ -29,9 +29,10 @@ export const START_CAUSES = ['first', 'fork', 'gap', 'resume', 'caught-up'] as c
 export type StartCause = (typeof START_CAUSES)[number];
 
 /**
- * Announces that the following rows begin at `revision` + 1. Earlier rows belong to the history that ended at `after`. The causes are:
+ * A marker in the event stream, which announces that the following rows (puts and deletions) begin at `revision` + 1. The rows before the
+ * marker ended at revision `after`. The marker has one of these causes:
  * - `first`: nothing was captured before.
- * - `fork`: a new timeline begins.
+ * - `fork`: etcd's history has diverged, for example after a restore, so a new backup history (timeline) begins.
  * - `gap`: etcd compacted the revisions (after, revision] before they were captured.
  * - `resume`: NATS lost the stream or its newest messages, so rows continue after the last uploaded revision.
  * - `caught-up`: the rows of (after, revision] were extracted from a full snapshot and are in the repository, so nothing is missing.
@@ -54,7 +55,7 @@ export type EventMessage = RowsEvent | StartEvent;
 /** The headers of an event message. They are enough for `acceptEvent` to decide whether readers accept the message. */
 export interface EventHeaders {
   kind: EventMessage['kind'];
-  /** Random id of the writer, as 32 hex digits. Each newly opened writer gets a new id. */
+  /** Random ID of the `EventWriter` that published the message, as 32 hex digits. Each newly opened `EventWriter` gets a new ID. */
   epoch: string;
   timeline: number;
   clusterId: bigint;
@@ -71,7 +72,7 @@ export interface EventHeaders {
   after?: Revision;
   compacted?: Revision;
   leasesAskedTo?: Revision;
-  /** Number of this part, from 1. */
+  /** A large event is split into several NATS messages, called parts. This is the number of this part, counted from 1. */
   part: number;
   parts: number;
   /** Payload bytes of all parts together. */

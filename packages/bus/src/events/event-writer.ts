@@ -29,13 +29,16 @@ export interface Blocked {
   reason: string;
   /** Time since this message was first refused. */
   blockedMs: number;
-  /** True if the stream already has the first parts of the message. Those parts cannot be trimmed until a complete message follows them. */
+  /**
+   * True if the stream already has the first parts of a multi-part message. Trimming (purging uploaded messages) cannot delete those parts
+   * until a complete message follows them.
+   */
   isPartlyStored: boolean;
 }
 
 export interface PublishOptions {
   signal?: AbortSignal;
-  /** Called each time the full stream refuses the message, so that the caller can pause the watch. */
+  /** Called each time NATS refuses the message because the stream is full. The caller can then pause its etcd watch. */
   onBlocked?: (blocked: Blocked) => void;
 }
 
@@ -94,8 +97,8 @@ export class EventWriter {
 
   /**
    * Opens a writer that appends to the event stream. `last` in the result gives the etcd revision from which capturing resumes. If `last`
-   * is absent, the caller looks for that revision in the recorded upload position and then in the repository, and must publish a start
-   * event before any changes. See `TailState` for the fields `beginning` and `all`.
+   * is absent, the caller must find that revision elsewhere: first in the upload position that is recorded in NATS, and then in the
+   * backups. The caller must then publish a start event before any changes. See `TailState` for the fields `beginning` and `all`.
    * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
    */
   static async open(
@@ -164,7 +167,8 @@ export class EventWriter {
   }
 
   /**
-   * Resolves when the stream has enough free space for a message of this size, or when trimming cannot free any more space.
+   * Waits until the stream has enough free space for a message of this size. The wait also ends when purging uploaded messages cannot free
+   * any more space.
    * @throws EtcdOpsError BUS_*, CANCELLED
    */
   async awaitRoom(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
@@ -178,9 +182,9 @@ export class EventWriter {
   }
 
   /**
-   * Sets the revision that readers of the stream expect next. Normally, the writer derives this position from the last messages in the
-   * stream. That is wrong if revisions are missing earlier in the stream, because readers never accept the messages after the missing
-   * revisions (see `connectStream`). Pass undefined if readers have no position yet.
+   * Sets the revision that readers of the stream expect next. Normally, the writer derives that revision from the last messages in the
+   * stream. But if revisions are missing earlier in the stream, readers stop there and never reach the last messages (see `connectStream`).
+   * Pass undefined if readers have no position yet.
    */
   writeFor(expected: Expectation | undefined): void {
     this.#expected = expected;
@@ -266,7 +270,10 @@ export class EventWriter {
     }
   }
 
-  /** Checks whether an earlier attempt has already stored this part. It is called when the sequence check refuses the part. */
+  /**
+   * Checks whether an earlier attempt has already stored this message part. It is called when NATS refuses the part because the stream's
+   * last sequence is not the expected one.
+   */
   async #isStored(headers: EventHeaders): Promise<boolean> {
     const sequence = this.#lastSequence + 1;
     const [stored, facts] = await Promise.all([
@@ -295,8 +302,8 @@ export class EventWriter {
   }
 
   /**
-   * Builds the error for a message that exceeds the stream's size limit. Without this error, the writer would wait forever: a partly stored
-   * message cannot be trimmed, so the server would keep reporting a full stream.
+   * Builds the error for a message that is larger than the whole stream may be. Without this error, the writer would wait forever for free
+   * space. The first parts of the message would fill the stream, and the parts of an unfinished message are never purged.
    */
   #tooLarge(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {

@@ -32,7 +32,7 @@ const REQUEST_PAUSE_MS = 250;
  * clock.
  */
 const CLOCK_SKEW_MS = 60_000;
-/** A watch that lags behind etcd for longer than this is not expected to catch up during the flush. */
+/** If the etcd watch lags by more than this, it is not expected to catch up while the caller waits for the upload. */
 const LAG_MS_MAX = 10_000;
 
 export interface FlushOptions {
@@ -41,7 +41,7 @@ export interface FlushOptions {
    * connection to ask the restore service to queue the delta task.
    */
   ops?: Bus | undefined;
-  /** The point in time that the caller needs. If the store already covers it, nothing is flushed. */
+  /** The point in time that the caller needs. If the uploaded backups already cover that point, no upload is requested. */
   upTo?: { kind: string; timeline?: number; revision?: number; timeMs?: number } | undefined;
   timeoutMs?: number | undefined;
   /**
@@ -108,8 +108,8 @@ async function awaitDelta(
     const isLastLook = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
-    // Also check whether the task has finished, because the upload position may never advance. Some events need no upload, such as changes
-    // that a full snapshot already contains.
+    // Also check whether the delta task has finished, because the task can succeed without advancing the recorded upload position. This
+    // happens if the captured changes need no upload, for example because a full snapshot already contains them.
     const done = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
     if (done?.taskId === task.id) {
       if (done.ok) {
@@ -156,7 +156,10 @@ export function isStored(
   );
 }
 
-/** Returns whether messages were dropped before their upload. The uploader itself trims only messages up to its upload position. */
+/**
+ * Returns whether the stream has lost messages that were not uploaded yet. The uploader purges only uploaded messages, so it never causes
+ * this.
+ */
 function hasDropped({ sequence }: Pick<Position, 'sequence'>, stream: Pick<StreamFacts, 'firstSequence'>): boolean {
   return stream.firstSequence > sequence + 1;
 }
@@ -166,8 +169,8 @@ function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
 }
 
 /**
- * Returns the reason why etcd may have changes that are not in the event stream. Returns undefined if etcd became unreachable only after
- * all its changes were captured.
+ * Returns the reason why etcd may have changes that are not in the event stream. If all changes were captured before etcd became
+ * unreachable, there is no such reason, and the result is undefined.
  */
 function whyUncaptured(capture: CaptureFacts): string | undefined {
   const { watching, failingSince, failure, revision = Infinity, seen, lagMs = 0 } = capture;

@@ -20,7 +20,7 @@ export interface TailState {
    * when a new history of revisions (a timeline) begins, and when revisions were lost.
    */
   beginning?: Beginning;
-  /** The position after the last message that readers accept. */
+  /** The timeline and revision that a reader expects next, after it has read every valid message of the stream. */
   expected?: Expectation;
   /** The headers of the whole stream, if the scan covered all of it. */
   all?: StreamHeaders;
@@ -33,8 +33,8 @@ export interface StreamHeaders {
 }
 
 /**
- * How many of the newest messages are scanned at first. More are scanned only if these contain no complete message. A stream has far fewer
- * messages than this when all its changes are uploaded.
+ * How many of the stream's newest messages are scanned in the first attempt. Older messages are scanned only if that attempt finds no
+ * complete message. If all changes are uploaded, the whole stream has far fewer messages than this.
  */
 const SCANNED_MESSAGES_MAX = 1_024;
 const SCAN_GROWTH = 8;

@@ -5,7 +5,7 @@ import type { EventHeaders } from './event-message.ts';
 import { freeReceived } from './free-received.ts';
 import type { StoredEvent } from './stored-message.ts';
 
-/** One complete message: its headers, its sequences and the joined payload. */
+/** An event whose NATS messages (parts) have all been read. It has the headers, the stream sequences and the joined payload. */
 export interface WholeEvent {
   headers: EventHeaders;
   firstSequence: number;
@@ -30,8 +30,9 @@ export class PartJoiner {
   #group: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
 
   /**
-   * `trimmedBelow` is the first sequence of the stream. A trimmed stream may begin with only the last part of a split message. If
-   * `trimmedBelow` is set, that incomplete first message is still accepted. Only callers that need just the headers may set it.
+   * `trimmedBelow` is the first sequence that is still in the stream. After a purge, the stream may begin with the last part of a
+   * multi-part message whose earlier parts are gone. If `trimmedBelow` is set, that incomplete message is still accepted. Its payload is
+   * incomplete, so set the option only if you need nothing but the headers.
    */
   constructor(options: { trimmedBelow?: number } = {}) {
     this.#trimmedBelow = options.trimmedBelow ?? 0;

@@ -6,12 +6,12 @@ import { storedMessages } from './stored-range.ts';
 import type { StreamFacts } from './stream-facts.ts';
 
 export interface ReadEventsOptions {
-  /** Stream sequences, both inclusive. The range MUST NOT split the parts of a message. */
+  /** The range of stream sequences to read, inclusive. The range MUST NOT begin or end in the middle of a multi-part message. */
   from: number;
   to: number;
   /** The state of the stream, if the caller has just read it. Otherwise it is requested from NATS. */
   facts?: StreamFacts;
-  /** The reader's position. Without it, the first readable message is accepted. */
+  /** The timeline and revision that the reader expects next. If this is omitted, reading begins with the first readable message. */
   expected?: Expectation;
   /** Called for every range of skipped messages, before the next event. Use `isAlarming` to check whether the range indicates a problem. */
   onSkipped?: (skipped: Skipped) => void;

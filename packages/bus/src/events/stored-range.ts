@@ -9,7 +9,7 @@ import type { Skipped } from './part-joiner.ts';
 import { firstSequenceFrom, messageAtLeader, messageAtReplica, type StoredEvent } from './stored-message.ts';
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
-/** Up to this many messages, single requests are faster than creating a consumer. */
+/** Up to this many messages, fetching each message with its own request is faster than creating a consumer. */
 const DIRECT_MESSAGES_MAX = 16;
 const DIRECT_IN_FLIGHT = 16;
 /**

@@ -15,7 +15,7 @@ import { hasNoHole, streamFacts, type StreamFacts } from './stream-facts.ts';
  */
 const WHOLE_READS = new Semaphore(8);
 
-/** The position up to which the history is known from another source than the stream, such as the repository. */
+/** The point up to which etcd's history is already available outside the event stream, for example in the uploaded backups. */
 export interface KnownPoint {
   timeline: number;
   revision: Revision;
@@ -23,11 +23,14 @@ export interface KnownPoint {
   clusterId?: bigint | undefined;
 }
 
-/** Describes how far the event stream continues the uploaded history without a missing revision. This is not a network connection. */
+/**
+ * Describes how far the changes in the event stream continue the uploaded backups without a missing revision. Despite the name, this type
+ * has nothing to do with a network connection.
+ */
 export interface StreamConnection {
   /** The first complete message that the stream still holds. */
   first?: EventHeaders;
-  /** The last message that a reader accepts if it starts at the `KnownPoint`. Undefined if the reader accepts no message. */
+  /** The last message that a reader reaches without a missing revision, if it starts at the `KnownPoint`. Undefined if there is none. */
   last?: LastEvent;
   /** The position of a reader that has read the whole stream. Undefined if the reader had no starting position and accepted no message. */
   expected?: Expectation;
@@ -77,13 +80,13 @@ export async function connectStream(
   const stored = from > to ? none() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
   for await (const whole of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
     first ??= whole.headers;
-    // A reader without a position accepts only a start event. Key changes alone are useless, because there is no earlier history to add
-    // them to.
+    // A reader that has no earlier history accepts only a start event, which marks where capturing begins. Key changes are useless without
+    // a history to add them to.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
-    // Trimming keeps only the last part of an uploaded message, so a missing first part is normally harmless. But if NATS has lost its
-    // newest messages, trimming can also delete the first part of a message that is not uploaded yet. The changes in that message then
-    // cannot be read.
+    // When the uploader purges an uploaded multi-part message, it keeps the last part. A missing first part is therefore normally harmless.
+    // But if NATS has lost its newest messages, the purge can also delete the first part of a message that is not uploaded yet. The changes
+    // in that message then cannot be read.
     const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
     if (!isUnreadable) reader.push(whole);
   }

@@ -3,18 +3,21 @@ import type { EventHeaders } from './event-message.ts';
 import { PartJoiner, type Skipped, type WholeEvent } from './part-joiner.ts';
 import type { StoredEvent } from './stored-message.ts';
 
-/** The last message of an event stream that readers accept. */
+/** The last valid message of an event stream. A valid message is one that readers accept as continuing the history (`acceptEvent`). */
 export type LastEvent = EventHeaders & {
   /** Stream sequence of the last part. */
   sequence: number;
 };
 
-/** A start event after which captured changes cannot be restored until a new full snapshot is taken. */
+/**
+ * A marker in the event stream that begins a new stretch of history. The changes after it cannot be restored until a new full snapshot is
+ * taken.
+ */
 export type Beginning = EventHeaders & { cause: 'first' | 'fork' | 'gap' };
 
 /** Tracks a reader's position in an event stream: applies `acceptEvent` to each complete message, and remembers the last accepted one. */
 export class StreamFollower {
-  /** The position at which the next message must continue. */
+  /** The timeline and revision with which the next message must continue. */
   expected: Expectation | undefined;
   last: LastEvent | undefined;
   /** The newest accepted start event that requires a new full snapshot. */

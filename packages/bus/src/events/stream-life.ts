@@ -1,7 +1,8 @@
 /**
- * Creates and deletes the event streams of clusters. A stream is created before its cluster's spec, and deleted after the spec. NATS
- * reserves disk space for each stream, so an uploader deletes the stream of a removed cluster once its last changes are uploaded. Any
- * stream that the uploaders did not delete is cleaned up by `apply`, or when a cluster is removed.
+ * Creates and deletes the event streams, which buffer the changes captured from each etcd cluster. A cluster's stream is created before its
+ * spec (its backup configuration in NATS) is written, and is deleted only after the spec is deleted. NATS reserves disk space for each
+ * stream. To free that space, an uploader deletes the stream of a removed cluster once the last changes are uploaded. Any stream that the
+ * uploaders did not delete is cleaned up by `apply`, or when a cluster is removed.
  */
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
@@ -28,8 +29,8 @@ const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insuffici
 const SPARE_BYTES = 64 * 1024 * 1024;
 
 /**
- * Calls `writeSpec`, and ensures before and after the call that the cluster's stream exists, so that a watcher never finds the cluster
- * without its stream.
+ * Calls `writeSpec`, which saves a cluster's configuration. Before and after that call, the cluster's event stream is created if it is
+ * missing, so that a watcher never finds a configured cluster without a stream.
  */
 export async function withEventStream<T>(
   bus: Bus,
@@ -52,16 +53,17 @@ export async function withEventStream<T>(
 }
 
 /**
- * Returns whether the cluster's spec was explicitly deleted. A spec that is merely absent does not count, because NATS may have lost it, or
- * it may be about to be written.
+ * Returns whether the cluster's configuration (spec) was explicitly deleted from NATS. A spec that is merely absent does not count as
+ * deleted, because NATS may have lost the spec, or the spec may be about to be written.
  */
 function isRemovedCluster(bus: Bus, cluster: string): Promise<boolean> {
   return clusterSpecs(bus).wasDeleted(clusterKey(cluster));
 }
 
 /**
- * Deletes the stream of a removed cluster if all its changes are in the repository, and otherwise returns the stream's state. The cluster's
- * upload position is deleted too, because a new stream restarts its sequences. A cluster that is added again resumes from its repository.
+ * Deletes the event stream of a removed cluster if all its changes are uploaded, and otherwise returns the stream's state. The record of
+ * the last uploaded stream sequence is deleted too, because a new stream would count its sequences from the start. If the cluster is added
+ * again, capturing resumes at the end of its backups.
  */
 export async function releaseStream(
   bus: Bus,

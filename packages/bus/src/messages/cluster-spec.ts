@@ -66,7 +66,7 @@ const snapshotsFields = z.strictObject({
   deltaPeriodMs: z
     .union([z.literal(0), periodMsSchema])
     .default(parseDuration(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])),
-  /** A delta is uploaded ahead of schedule when the backlog reaches this many bytes. */
+  /** A delta is uploaded ahead of schedule when the changes that are waiting for upload reach this many bytes. */
   deltaBytesMax: bytesSchema.default(SPEC_DEFAULTS['snapshots.deltaBytesMax']),
   /** Allows a full snapshot from a member without quorum, as a last backup of a failing cluster. */
   allowStale: z.boolean().exactOptional(),
@@ -150,8 +150,9 @@ const mergingSchema = z.strictObject({
   enabled: z.boolean().default(true),
   periodMs: periodMsSchema.default(300_000),
   /**
-   * The time windows whose deltas are merged into one object, in ascending order. Each must be a whole multiple of the previous window.
-   * With windows of a few minutes, an hour and a day, a week of 10-second deltas is read from a few dozen objects.
+   * The lengths of the time windows for merging, in ascending order. All deltas within one window are merged into one file. Each length
+   * must be a whole multiple of the previous length. With windows of a few minutes, an hour and a day, a week of 10-second deltas shrinks
+   * to a few dozen files.
    */
   windowsMs: z
     .array(periodMsSchema)
@@ -162,9 +163,9 @@ const mergingSchema = z.strictObject({
       rule({ en: 'each window must be a whole multiple of the one before it', zh: '每一项都必须是前一项的整数倍' }),
     )
     .default([300_000, 3_600_000, 86_400_000]),
-  /** Time after the end of a window before its deltas are merged. */
+  /** How long to wait after a time window has ended, before the deltas in that window are merged. */
   settleMs: periodMsSchema.default(600_000),
-  /** A window is not merged if its deltas are larger than this in total. */
+  /** The deltas of a time window are not merged if their total size exceeds this many bytes. */
   bytesMax: bytesSchema.max(1024 * 1024 * 1024).default(512 * 1024 * 1024),
 });
 
@@ -183,7 +184,10 @@ const labelKeySchema = z.string().regex(
   }),
 );
 
-/** The fields of a cluster's spec, for schemas that omit some of them; `checkClusterSpec` checks rules across fields. */
+/**
+ * The fields of a cluster's backup configuration (its spec). They are exported separately, so that other schemas can omit some of them. The
+ * rules that involve several fields are in `checkClusterSpec`.
+ */
 export const clusterSpecFields = z.strictObject({
   version: z.literal(1),
   name: nameSchema,
@@ -197,7 +201,8 @@ export const clusterSpecFields = z.strictObject({
     })
     .exactOptional(),
   /**
-   * The etcd user for capture, which needs read permission on all keys. It is also used for everything else if `maintenanceAuth` is absent.
+   * The etcd user that watches for changes, which needs read permission on all keys. If `maintenanceAuth` is absent, this user makes all
+   * other etcd calls too.
    */
   auth: credentialSchema.exactOptional(),
   /**
@@ -228,7 +233,7 @@ export const clusterSpecFields = z.strictObject({
    * different run times.
    */
   timezone: z.string().min(1).max(64).default('UTC'),
-  /** Maximum size of the backlog in NATS, in bytes. The watcher pauses capture at this limit. */
+  /** Maximum bytes of captured changes that may wait in NATS for upload. The watcher stops capturing changes at this limit. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
   /**
    * Confirms that this cluster may take over a repository whose backups have diverged from the cluster's history. Until then, a marker

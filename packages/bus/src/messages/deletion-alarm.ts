@@ -6,8 +6,9 @@ import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSche
 const countSchema = z.number().int().min(0);
 
 /**
- * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion, so that retention
- * keeps that revision. An alarm's weight is its severity, from 0 to 2. Absent fields have the values of `ALARM_DEFAULTS`.
+ * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion, which means that the
+ * backups of that revision do not expire. An alarm's weight is its severity, from 0 to 2. Absent fields have the values of
+ * `ALARM_DEFAULTS`.
  */
 export const deletionAlarmSpecSchema = z.strictObject({
   enabled: z.boolean().exactOptional(),
@@ -126,7 +127,10 @@ export const standingAlarmsSchema = z.object({
 });
 export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
 
-/** Counts the keys that were deleted since `revision`. When the count reaches `checkAt`, it is compared with the live cluster. */
+/**
+ * Counts the keys that were deleted since `revision`. When the count reaches `checkAt`, the uploader checks the loss against the keys that
+ * the live cluster still has.
+ */
 const lossSchema = z.object({
   id: deletionIdSchema,
   revision: revisionSchema,
@@ -136,8 +140,8 @@ const lossSchema = z.object({
 });
 
 /**
- * The state with which uploaders detect mass deletions. It is saved between one delta and the next. No backup depends on this state. etcd
- * keys in it are encoded as latin1 text.
+ * The state that the uploader service needs to detect mass deletions. The state is saved after one delta and loaded for the next. No backup
+ * depends on it. The etcd keys in this state are encoded as latin1 text.
  */
 export const deletionWatchSchema = z.object({
   version: z.literal(1),
@@ -148,8 +152,8 @@ export const deletionWatchSchema = z.object({
   /** The key prefixes of the Kubernetes API servers in this etcd, such as `/registry`. */
   registries: z.array(z.string()),
   /**
-   * The deltas up to `revision` for which no summary (an index of deletions) has been stored yet. They contain only routine deletions, such
-   * as expired leases.
+   * The deltas up to `revision` for which no summary (an index of deletions) has been stored yet. These deltas contain only routine
+   * deletions, such as the keys of expired leases.
    */
   pending: z
     .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })
@@ -164,8 +168,8 @@ export const deletionWatchSchema = z.object({
   /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
   /**
-   * Recent writes of encrypted Namespaces and CRDs. The objects cannot be read, so any of these writes may have begun a deletion.
-   * `isLikely` means that there is indirect evidence that the write set a deletionTimestamp.
+   * Recent writes of encrypted Namespaces and CRDs. Their content cannot be read, so any of these writes may have set the object's
+   * deletionTimestamp. `isLikely` means that there is indirect evidence that the write did set it.
    */
   suspects: z
     .array(
@@ -176,8 +180,9 @@ export const deletionWatchSchema = z.object({
         bytes: countSchema,
         isLikely: z.boolean(),
         /**
-         * For an encrypted CRD, the evidence of a deletion that the sizes of its writes give. `mark` means that one write had the typical
-         * size of setting the deletionTimestamp. `answer` means that the API server's follow-up write had its typical size too.
+         * Whether the sizes of the writes to an encrypted CRD suggest that it is being deleted. `mark` means that one write had the size
+         * that is typical for setting the deletionTimestamp. `answer` means that the API server's follow-up write also had the typical
+         * size.
          */
         sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
@@ -197,7 +202,7 @@ export const deletionWatchSchema = z.object({
       isRaised: z.boolean(),
     }),
   ),
-  /** The number of keys that each prefix has lost, in its newest deletion and in all recent deletions. */
+  /** The number of deleted keys under each prefix. `newest` counts the most recent deletion, and `all` counts all recent deletions. */
   tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
   /** The alarms, oldest first. `awaited` holds the hashes of some of the deleted keys that have not been recreated yet. */
   alarms: z.array(
@@ -212,7 +217,7 @@ export const deletionWatchSchema = z.object({
        */
       disks: z.array(z.object({ claim: z.string(), volume: z.string() })).exactOptional(),
       nodes: z.array(z.object({ key: z.string(), settings: z.array(z.string()) })).exactOptional(),
-      /** Later deletions that match this pattern are added to this alarm's series. */
+      /** A later deletion that matches this pattern is counted as a repetition under this alarm. */
       pattern: z.string().exactOptional(),
       /**
        * The newest deletion that this alarm covers. `scope` is the key prefix of its API server, or '' for non-Kubernetes keys. If another

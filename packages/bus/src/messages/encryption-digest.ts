@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
- * Returns a digest of a spec's encryption recipients, regardless of their order. The task summary of each full snapshot records the digest,
- * so that the scheduler can detect a key rotation.
+ * Returns a hash of the public keys for which a cluster's backups are encrypted. The order of the keys does not matter. This hash is
+ * recorded in the result of each full snapshot task, so that the scheduler can detect a key rotation.
  */
 export function encryptionDigest({ encryption }: Pick<ClusterSpec, 'encryption'>): string {
   if (encryption === undefined) return 'none';

@@ -17,7 +17,7 @@ export const instanceSchema = z.object({
    * access after the other instance reported the problem.
    */
   able: z.array(nameSchema),
-  /** The consumers from which this instance pulls tasks. */
+  /** The NATS consumers from which this service instance pulls tasks. */
   queues: z.array(z.string()),
   /** Digests of the tasks that recently failed because of the files on this machine. */
   failedTasks: z.array(z.string()),

@@ -8,7 +8,7 @@ export const mirrorReportSchema = z.object({
   at: isoTimeSchema,
   /** `copying`, `following` or `paused`. */
   state: z.string().min(1).max(32),
-  /** Endpoints of the target. */
+  /** The endpoints of the target etcd, into which the mirror writes. */
   target: z.string().max(2048),
   /** The mirror's position in the history of the source cluster. */
   timeline: timelineSchema.exactOptional(),

@@ -6,7 +6,7 @@ const problemGroupSchema = z.object({
   key: z.string(),
   /** True if the problems share one cause. False if they merely have the same error or text, and may have separate causes. */
   isOneCause: z.boolean(),
-  /** The store that causes the problems. */
+  /** The backup store that causes the problems in this group. */
   store: z.string().exactOptional(),
 });
 export type ProblemGroup = z.infer<typeof problemGroupSchema>;
@@ -25,7 +25,7 @@ export const noticeSchema = z.object({
   manual: z.string(),
   /** The things that the problem affected when the alert was sent, such as the names of etcd members. */
   extent: z.array(z.string()),
-  /** Ranks this problem by impact among the problems with the same cause. The alert is sent again if this number rises. */
+  /** How severe this problem is, compared with other problems that have the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
   /**
    * The deduplication keys that were sent to a paging service for this alert. The last entry is the current key. If the field is absent,
@@ -34,7 +34,10 @@ export const noticeSchema = z.object({
   incidents: z.array(z.string()).exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
-  /** The channels that have received the firing alert or, after `endedAt`, the resolved notification. */
+  /**
+   * The notification channels that have received this alert. Once `endedAt` is set, the list instead has the channels that were notified
+   * that the alert is resolved.
+   */
   sentTo: z.array(z.string()),
   /** The process that is currently sending the alert. */
   claim: z.object({ by: z.string(), untilMs: z.number() }).exactOptional(),

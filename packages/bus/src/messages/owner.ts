@@ -77,7 +77,10 @@ const etcdFactsSchema = z.object({
 });
 export type EtcdFacts = z.infer<typeof etcdFactsSchema>;
 
-/** The state of a cluster's change capture. The watcher stores it each time it renews its ownership of the cluster. */
+/**
+ * The status of the etcd watch that captures a cluster's changes. The watcher stores this status each time it renews the record that
+ * assigns the cluster to it.
+ */
 export const captureFactsSchema = z.object({
   at: isoTimeSchema,
   /** True while changes are being captured from etcd. If false, `waitsFor` gives the reason. */
@@ -91,8 +94,8 @@ export const captureFactsSchema = z.object({
   /** The revision that etcd last reported, and when. It is updated even while capture is paused. */
   seen: z.object({ revision: revisionSchema, at: isoTimeSchema }).exactOptional(),
   /**
-   * How long the watcher has known of a revision that it has not captured yet, counted for the oldest such revision. It is 0 when all
-   * revisions are captured.
+   * How far capturing lags behind etcd. It is the time since the watcher learned of the oldest revision that is not captured yet. It is 0
+   * when all revisions are captured.
    */
   lagMs: z.number().int().min(0).exactOptional(),
   /** Number of lease TTLs being requested from etcd, if there are any. */
@@ -111,7 +114,7 @@ export const captureFactsSchema = z.object({
   clockSkew: z.object({ host: z.string(), aheadSeconds: z.number().int() }).exactOptional(),
   /** When the current series of failed attempts to capture changes began. */
   failingSince: isoTimeSchema.exactOptional(),
-  /** When all full snapshots were found to be missing from the directory of a local repository. */
+  /** When etcd-ops noticed that all full snapshots have disappeared from a local backup directory. */
   repositoryGoneSince: isoTimeSchema.exactOptional(),
   /** The error that ended the most recent failed attempt to capture changes. */
   failure: failureSchema.extend({ at: isoTimeSchema }).exactOptional(),

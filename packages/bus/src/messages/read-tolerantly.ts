@@ -24,8 +24,8 @@ const ROUNDS_MAX = 8;
 const VERSION = 1;
 
 /**
- * Reads a document that a service of another version may have written. Unknown fields are skipped. This also applies to strict schemas,
- * which normally refuse unknown fields to catch typing errors in user input. Everything else must match the schema.
+ * Reads a document that another version of etcd-ops may have written. Unknown fields are skipped. They are skipped even with a strict
+ * schema, which normally refuses unknown fields to catch typing errors in user input. All known fields must match the schema.
  * @throws EtcdOpsError BUS_VERSION_UNKNOWN for a later `version`, BUS_MESSAGE_INVALID
  */
 export function readTolerantly<T>(

@@ -16,11 +16,16 @@ export const restoreChangesShape = {
   bumpRevision: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).exactOptional(),
   /** Marks all revisions below the bumped revision as compacted. */
   markCompacted: z.boolean().exactOptional(),
-  /** Bumps the revision beyond any revision that a watch client of the old cluster can have seen, and marks it as compacted. */
+  /**
+   * Bumps the revision beyond any revision that a watch client of the old cluster can have seen, and marks the new revision as compacted.
+   */
   safeBump: z.boolean().exactOptional(),
   /** Clears etcd's alarms, because a NOSPACE alarm would keep the restored cluster read-only. */
   clearAlarms: z.boolean().exactOptional(),
-  /** History in the restored database: `cluster` (default: as the cluster had it), `all`, `none`, a duration, or a number of revisions. */
+  /**
+   * How much revision history the restored database keeps: `cluster` (the default, as much as the original cluster had), `all`, `none`, a
+   * duration, or a number of revisions.
+   */
   keepHistory: z.union([z.string().min(1).max(64), z.number().int().min(0)]).exactOptional(),
   /** Restores only the keys with one of these prefixes, without history. */
   onlyPrefix: z.array(z.string().min(1).max(4_096)).min(1).max(100).exactOptional(),

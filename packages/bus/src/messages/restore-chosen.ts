@@ -43,7 +43,7 @@ export const restoreChosenShape = {
   /** The latest time at which etcd can have written the restored revision. It is absent if no time was recorded. */
   latestObserved: isoTimeSchema.exactOptional(),
   freshness: backupFreshnessSchema.exactOptional(),
-  /** The deletion found for `beforeDelete`. */
+  /** The deletion that was found in the backups, if the request asked for the state just before a deletion (`beforeDelete`). */
   beforeDelete: z
     .object({
       key: z.string().exactOptional(),
@@ -63,7 +63,7 @@ export const restoreChosenShape = {
   bumped: z.object({ by: z.number().int().min(1), revision: revisionSchema }).exactOptional(),
   /** A warning that watch clients will see the revision go backwards. It names the option that prevents this. */
   staleWatches: z.string().exactOptional(),
-  /** How the size of a safe bump was calculated. */
+  /** How etcd-ops calculated the revision bump for `safeBump`, which must exceed every revision that clients have seen. */
   safeBump: z
     .object({
       highestCaptured: revisionSchema,

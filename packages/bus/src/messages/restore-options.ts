@@ -43,7 +43,7 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
  * members' hosts. The restore service only copies them into the generated files, and does not open them.
  */
 const startFilesShape = {
-  /** The directory in which the restorer creates a folder of start files for each member. */
+  /** The parent directory for the generated start-up files. The restore service creates one subdirectory in it for each member. */
   startFiles: pathSchema.exactOptional(),
   startDataDir: pathSchema.exactOptional(),
   clientUrls: z.string().min(1).max(65_536).exactOptional(),
@@ -64,8 +64,8 @@ export const restoreOptionsShape = {
   /** Restores from this copy destination instead of the primary store. */
   destination: destinationNameSchema.exactOptional(),
   /**
-   * For `latest`: accepts the newest restorable revision even if later revisions were captured. Without this option, such a restore is
-   * refused.
+   * Applies to a restore of `latest` when the newest captured revisions cannot be restored. With this option, the newest restorable
+   * revision is used instead. Without it, the restore is refused.
    */
   allowOlder: z.boolean().exactOptional(),
   skipHashCheck: z.boolean().exactOptional(),

@@ -12,7 +12,8 @@ const keepDurationMsSchema = z
   .exactOptional();
 
 /**
- * The retention policy, as read by `retentionPolicyOf` in core. Hours, days, weeks, months and years are counted in the spec's `timezone`.
+ * The retention policy, which `retentionPolicyOf` in the core package interprets. Hours, days, weeks, months and years begin and end in the
+ * time zone that is configured for the cluster (`timezone`).
  */
 export const retentionSchema = z
   .strictObject({
@@ -35,8 +36,8 @@ export const retentionSchema = z
     extendLocks: z.boolean().exactOptional(),
     gcPeriodMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['retention.gcPeriodMs'])),
     /**
-     * Time between marking an object for deletion and deleting it. A process that reads backups without write access to the store cannot
-     * protect those objects from deletion, so it must finish reading within this time.
+     * The delay between marking a backup file for deletion and deleting it. A process that has only read access to the store cannot protect
+     * the files that it reads from deletion. Such a process must finish reading within this delay.
      */
     graceMs: z
       .number()

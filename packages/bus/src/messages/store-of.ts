@@ -45,8 +45,9 @@ export function mistakenFolders(
 }
 
 /**
- * Returns a copy of a cluster's spec with `store` as its primary store. If the spec also lists `store` as a copy destination, that entry is
- * removed. A spec that was read from a copy destination has such an entry, because the spec still describes the original setup.
+ * Returns a copy of a cluster's configuration (spec) with `store` as its primary store. If the spec also lists `store` as a secondary
+ * store, that entry is removed. This happens when the spec itself was read from the secondary store, because the spec that is saved there
+ * still describes the original setup.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
   const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));

@@ -6,7 +6,10 @@ import { isoTimeSchema, revisionSchema, timelineSchema } from './tasks/task-base
 
 const textSchema = z.string().max(200);
 
-/** Parses a field of a request with the parser of its command-line flag, and reports errors as zod issues. Only strings are parsed. */
+/**
+ * Parses a request field with the same parser as the equivalent command-line flag, and reports errors as zod issues. Only string values are
+ * parsed.
+ */
 function parseWith<Value>(parse: (text: string) => Value) {
   return <Given>(given: Given, { issues }: { issues: z.core.$ZodRawIssue[] }): Value | Exclude<Given, string> => {
     if (typeof given !== 'string') return given as Exclude<Given, string>;
@@ -41,7 +44,7 @@ export const typedDurationSchema = textSchema.transform(
   parseWith((text) => (DURATION_PATTERN.test(text) ? text : `${parseDuration(text)}ms`)),
 );
 
-/** A revision, which may name its timeline: `184467@2`. */
+/** A revision, optionally followed by the number of its backup history (timeline), as in `184467@2`. */
 export const typedRevisionSchema = z
   .union([revisionSchema.min(1), textSchema])
   .transform(

@@ -52,7 +52,7 @@ export async function startGuarded(binary: string, configPath: string): Promise<
   const exited = new Promise<void>((resolve) => {
     child.once('exit', () => {
       running = false;
-      // Ends the process that reads the pipe, in case the wrapper was killed.
+      // Close the pipe, which ends the helper process that reads it. That process is still running if the wrapper script was killed.
       child.stdin.destroy();
       resolve();
     });
@@ -75,7 +75,10 @@ export async function startGuarded(binary: string, configPath: string): Promise<
   };
 }
 
-/** Keeps the event loop alive while waiting, because the child does not. */
+/**
+ * Waits for the child process to exit, and keeps Node's event loop alive meanwhile. The child is unreferenced, so it would not keep the
+ * loop alive.
+ */
 async function endedWithin(exited: Promise<void>, timeoutMs: number): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const timer = setTimeout(() => resolve(false), timeoutMs);

@@ -96,8 +96,8 @@ export function privateStorePath(stateDir: string): string {
 }
 
 /**
- * Deletes all data of the private nats-server. The next daemon that starts locks the backup repository under a new identity, and resumes
- * after the last revision in that repository.
+ * Deletes all data of the private nats-server. The next daemon that starts has a new ID, under which it locks the backup repository. That
+ * daemon resumes capturing after the last revision in the backups.
  * @throws EtcdOpsError STATE_DIR_LOCKED
  */
 export async function removePrivateStore(stateDir: string): Promise<void> {
@@ -258,7 +258,7 @@ function handle({ url, token, pid, child, lock, paths }: Parts): PrivateServer {
   let stopping: Promise<void> | undefined;
   const end = async () => {
     if (!(await child.terminate(STOP_TIMEOUT_MS))) {
-      // Kills the server first, because its wrapper script only forwards signals.
+      // Kill nats-server itself before its wrapper script. The script only forwards signals, and cannot forward SIGKILL.
       if ((await orphanPid(paths)) === pid) process.kill(pid, 'SIGKILL');
       if (!(await child.terminate(STOP_TIMEOUT_MS))) child.kill();
     }

@@ -113,7 +113,7 @@ async function createExclusively(stateDir: string, number: number, content: stri
 }
 
 async function readHolder(path: string): Promise<z.infer<typeof holderSchema> | undefined> {
-  // The file may be removed in the meantime, or truncated by a crash of the machine: in both cases its holder is gone.
+  // The lock file may have just been removed, or a machine crash may have truncated it. In both cases, no process holds the lock any more.
   return holderSchema.safeParse(await tryReadJson(path)).data;
 }
 

@@ -48,17 +48,20 @@ export function readsBucket(bucket: string): string[] {
   ];
 }
 
-/** Permission to write keys below a prefix of whole tokens (`position`), by default all keys. */
+/**
+ * Permission to write the keys of a KV bucket that begin with `prefix`, or all keys by default. The prefix must consist of whole subject
+ * tokens, such as `position`.
+ */
 export function writesBucket(bucket: string, prefix?: string): string {
   return prefix === undefined ? `$KV.${bucket}.>` : `$KV.${bucket}.${prefix}.>`;
 }
 
-/** Permission to write the records of a service's instances. */
+/** Permission to write the records with which the running instances of a service announce themselves. */
 export function writesInstances(service: string): string {
   return `$KV.${OWNERS_BUCKET}.${instancesPrefix(service)}*`;
 }
 
-/** Permissions to read the records of instances one by one. */
+/** Permissions to read the records of running service instances, one key at a time. */
 export const READS_INSTANCES = ['INFO', 'MSG.GET'].map(
   (verb) => `${API}.STREAM.${verb}.${bucketStream(OWNERS_BUCKET)}`,
 );

@@ -34,8 +34,8 @@ import {
 
 /**
  * The two NATS accounts. OPS has the user requests, the queue of restores and their records. CORE has everything else. Two accounts are
- * needed because a client can bypass its publish permissions within one account. The client can do so by asking the server to deliver the
- * result of a consumer or a direct get to any subject in the account (see docs/internals/MESSAGES.md).
+ * needed, because publish permissions can be bypassed within one account: a client can ask the server to deliver the messages of a
+ * consumer, or the result of a direct get, to any subject in that account (see docs/internals/MESSAGES.md).
  */
 export const ACCOUNTS = ['CORE', 'OPS'] as const;
 export type Account = (typeof ACCOUNTS)[number];
@@ -66,7 +66,10 @@ const SERVICE_DISCOVERY = '$SRV.>';
 const PROGRESS = 'etcdops.progress.>';
 const RESULTS = ['etcdops.done.>', 'etcdops.dead.>'];
 
-/** The only request that CORE may send to OPS. It is read-only, and the scheduler uses its reply to detect problems in the fleet. */
+/**
+ * The only request that services in the NATS account CORE may send to the account OPS. The request is read-only. The scheduler uses the
+ * reply to detect problems with the backups of all clusters.
+ */
 export const SERVED_TO_CORE: readonly string[] = [apiSubject('fleet')];
 
 /** Prefix of the subjects on which a role receives answers. No other role may subscribe to it. */
@@ -219,8 +222,8 @@ export const ROLES: readonly Role[] = [
       '$JS.FC.>',
       writesBucket(USERS_BUCKET),
     ],
-    // This user may also subscribe to the reply inbox of `reader-ops`. A command that logs in with a key or credentials file cannot tell
-    // which role it has, and uses that inbox.
+    // This user may also subscribe to the reply inbox of the role `reader-ops`. A command that logs in with an nkey or a credentials file
+    // does not know its own role, so the command always uses the inbox of `reader-ops`.
     subscribe: ['_INBOX.>', inboxOf('operator-ops'), inboxOf('reader-ops'), PROGRESS, ...RESULTS],
   },
   {
@@ -294,8 +297,9 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
 }
 
 /**
- * Returns the permissions of a worker for every pool. Pool consumers are named after hosts, so their names cannot be listed here, and a
- * wildcard is used. The wildcard is safe, because the queue in the OPS account contains only restores.
+ * Returns the permissions that a worker needs to take tasks from any worker pool. Each pool has a NATS consumer that is named after a host.
+ * These names are not known in advance, so the permissions use a wildcard. The wildcard is safe, because the queue in the OPS account
+ * contains only restores.
  */
 function workerRightsInAllPools(kind: 'restore'): string[] {
   const api = (verb: string): string => `$JS.API.CONSUMER.${verb}.${TASKS_STREAM}.*`;

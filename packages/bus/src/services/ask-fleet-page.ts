@@ -4,8 +4,8 @@ import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messa
 import { callApi } from './call-api.ts';
 
 /**
- * Requests one page of cluster reports from `etcdops.fleet`. The field `confirm` makes the restorer list the stores again. Only the first
- * request carries it, because later pages use the same listing.
+ * Requests one page of cluster reports from `etcdops.fleet`. The field `confirm` makes the restore service list the backup stores again
+ * instead of using its cache. Only the request for the first page has that field, because later pages reuse the refreshed listing.
  */
 export async function askFleetPage(
   bus: Bus,

@@ -14,7 +14,7 @@ import { jobAnswerSchema, type JobAnswer } from '../messages/api/job-api.ts';
 import { callApi } from './call-api.ts';
 
 const PAUSE_MS = 500;
-/** How long polls are retried while the services do not answer. */
+/** How long a command keeps polling for a job's state while the services do not answer. */
 const SILENT_MS_MAX = 120_000;
 /** How long a command waits for a job whose store is unreachable. The job itself stays queued. */
 export const OUTAGE_MS_MAX = 120_000;

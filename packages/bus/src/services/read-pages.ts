@@ -22,7 +22,8 @@ interface AnyPage {
 }
 
 /**
- * Sends a request to `etcdops.<endpoint>` and yields the pages of the reply. The restorer keeps an unfinished read open for a minute.
+ * Sends a request to `etcdops.<endpoint>` and yields the pages of the reply. The restore service keeps the remaining pages available for a
+ * minute.
  * @throws EtcdOpsError as `callApi` does.
  */
 export async function* readPages<Page extends AnyPage>(

@@ -2,8 +2,8 @@ import { tryParseJson } from '@etcd-ops/core';
 import { apiSubject } from '../names.ts';
 
 /**
- * Returns the `nats req` command that sends a request. An apostrophe would end the shell's quoting, and `nats` reads `{{` as a Go template
- * (`nats req --help`), so both are written as JSON escapes.
+ * Returns the `nats req` command that sends a request. Apostrophes and `{{` in the request are written as JSON escapes. Otherwise an
+ * apostrophe would end the shell's quoting, and `nats` would read `{{` as the start of a Go template (see `nats req --help`).
  */
 export function requestCommand(endpoint: string, request: object, flags: readonly string[] = []): string {
   const body = JSON.stringify(request)

@@ -24,7 +24,7 @@ interface ReceivedRequest {
   subject: string;
   /** The request body as it was sent, before schema validation. */
   body: unknown;
-  /** The request has `PLAIN_HEADER`. */
+  /** True if the request has the header `PLAIN_HEADER`, which asks for a reply without the additions for human readers. */
   isPlain: boolean;
 }
 
@@ -113,7 +113,7 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
     group.addEndpoint(endpoint.name, {
       subject: endpoint.subject ?? endpoint.name,
       handler: (error, message) => {
-        // After a subscription error the service closes itself; the connection's status shows the cause.
+        // Ignore a subscription error here. The NATS library stops the service by itself, and the connection's status shows the cause.
         if (error === null) void answer(endpoint, message, { ...options, service, limits, signal: stopping.signal });
       },
       metadata: metadataOf(endpoint),

@@ -15,7 +15,7 @@ export interface WaitOptions {
   delivery: TaskDelivery;
   records: TaskRecords;
   slots: Pick<TaskSlots, 'waiting'>;
-  /** The worker is stopping. */
+  /** Aborted when the worker shuts down. */
   stop: AbortSignal;
   cancel: AbortSignal;
   now: () => number;
@@ -35,8 +35,8 @@ export const WAIT_RECORD_MS = 30_000;
  */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /**
- * How often a worker offers a waiting task to other workers. The interval grows each time the queue delivers the task. A worker offers at
- * most ten tasks a second.
+ * How often a worker checks whether it can hand a waiting task to another worker. The interval grows each time the queue redelivers the
+ * task. A worker makes this check for at most ten tasks a second.
  */
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 

@@ -57,7 +57,8 @@ export async function readBatch(
   options: ReaderOptions & { linesMax: number; waitMs: number; signal: AbortSignal },
 ): Promise<Batch> {
   const { stream, durable: consumer, linesMax, waitMs, signal } = options;
-  // Waits for one message first, and then fetches any others that are ready, because a pull for a batch would wait until the batch is full.
+  // Wait for a single message first, and then fetch any others that are ready. A pull request for a whole batch would wait until the batch
+  // is full.
   const first = await pull(bus, { stream, consumer, batch: 1, expiresMs: waitMs, signal });
   const rest =
     first.messages.length === 0 || linesMax === 1

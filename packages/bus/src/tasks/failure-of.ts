@@ -6,8 +6,8 @@ import type { Failure } from '../messages/failure.ts';
 const FACT_LENGTH_MAX = 1024;
 
 /**
- * Converts an error for records and notifications. Only the messages of etcd-ops errors are copied. For any other error only the name is
- * kept, because its message may quote a secret.
+ * Converts an error to the form that is stored in NATS and sent in notifications. The message is copied only from an `EtcdOpsError`. For
+ * any other error, only its name is kept, because its message may quote a secret.
  */
 export function failureOf(thrown: unknown): Failure {
   const error = onThisMachine(firstFailure(thrown));

@@ -11,7 +11,7 @@ export async function queuedTask(bus: Bus, address: TaskAddress): Promise<Task |
   return await readTask(bus, taskSubject(address), address.id);
 }
 
-/** Returns up to `countMax` waiting or running restores of a pool, for any cluster. */
+/** Returns up to `countMax` restore tasks that are waiting or running in one worker pool. The tasks may belong to any cluster. */
 export async function readQueuedRestores(bus: Bus, pool: string, countMax: number): Promise<TaskOf<'restore'>[]> {
   const jsm = await bus.jsm();
   const { state } = await jsm.streams

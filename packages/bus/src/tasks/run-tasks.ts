@@ -18,15 +18,15 @@ import { TaskSlots, type SlotOptions } from './task-slots.ts';
 export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, TaskNeeds<K> {
   kind: K;
   /**
-   * Limits how quickly the worker pulls tasks from the queue. By default, only tasks that started within the last second are counted, and
-   * the worker stops pulling while `concurrencyMax` of them are running.
+   * Limits how quickly the worker pulls tasks from the queue. By default, the worker stops pulling while `concurrencyMax` recently started
+   * tasks are still running. A task counts as recently started for one second.
    */
   intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;
   /**
-   * Finds the result of an earlier attempt whose worker did the work but never reported it. Provide this function for work that cannot be
-   * done twice, such as a restore.
+   * Finds the result of an earlier attempt whose worker did the work but never reported it. Provide this function for work that must not be
+   * repeated, such as a restore.
    */
   findUnreported?: FindUnreported<K>;
   /**
@@ -43,11 +43,14 @@ export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, Ta
    * minute. The default is 1 s.
    */
   backoffMs?: number | BackoffMs;
-  /** The queue redelivers a task when its worker sends no heartbeat for this time; default 30 s. Handlers may run for any time. */
+  /**
+   * The queue redelivers a task if its worker sends no heartbeat for this long. The default is 30 s. This does not limit how long a handler
+   * may run.
+   */
   ackWaitMs?: number;
   /** How long running tasks may continue after the stop signal. The default is 20 s. */
   drainTimeoutMs?: number;
-  /** Worker name in the history; default: host and process id. */
+  /** The name under which this worker appears in the task history. The default is the host name and process ID. */
   worker?: string;
   onEvent?: (event: TaskEvent) => void;
   now?: () => number;
@@ -74,8 +77,8 @@ const POLL_PERIOD_MS = 60_000;
  *
  * 1. The worker pulls one task at a time, so that the queue distributes tasks evenly across all instances. `task-intake.ts` limits the
  *    rate.
- * 2. `task-slots.ts` decides whether the task may run. If not, the task waits without a slot (`await-slot.ts`), and the worker pulls the
- *    next tasks. The consumer's limit of unacknowledged messages bounds the number of waiting tasks.
+ * 2. `task-slots.ts` decides whether the worker has the capacity to run the task. If not, the task waits (`await-slot.ts`), and the worker
+ *    meanwhile pulls further tasks. The NATS consumer's limit of unacknowledged messages bounds the number of waiting tasks.
  * 3. `task-runner.ts` runs the handler, and records the outcome.
  * @throws EtcdOpsError if NATS refuses to create the consumer, or the connection was closed.
  */
@@ -175,7 +178,7 @@ class TaskLoop<K extends Task['kind']> {
     }
   }
 
-  /** Pulls one task and begins to process it; returns false when the consumer has to be checked. */
+  /** Pulls one task and begins to process it. Returns false if the NATS consumer may be broken and has to be checked. */
   async #step(ensured: Promise<string>): Promise<boolean> {
     try {
       await this.#bus.whenConnected(this.#signal);
@@ -203,7 +206,8 @@ class TaskLoop<K extends Task['kind']> {
       this.#received.delete(delivery);
       settled.resolve();
     });
-    // The rejection can be ignored. The promise rejects only while the connection is closing, and then the next pull ends too.
+    // A rejection of this task's promise can be ignored. It happens only while the NATS connection is closing, and the next pull then ends
+    // too.
     this.#received.set(
       delivery,
       ended.catch(() => {}),
@@ -227,14 +231,15 @@ class TaskLoop<K extends Task['kind']> {
         ackWaitMs,
         onUnreadable: (error) => this.#onEvent({ type: 'tasks-unreadable', error }),
       });
-      // The next pull handles the failure; when the worker is stopping, it can be ignored.
+      // Prevent an unhandled rejection. The next pull awaits this promise and handles the failure. If the worker is stopping, the failure
+      // does not matter.
       this.#consumer.catch(() => {});
     }
     return this.#consumer;
   }
 }
 
-/** Pause after an attempt: `firstMs`, doubled each time. */
+/** Returns the pause before a retry. It begins at `firstMs`, and doubles after each attempt. */
 export function growingPause(attempt: number, firstMs: number, maxMs = BACKOFF_MS_MAX): number {
   // Jitter spreads the retries of tasks that failed together.
   return backoffMs(attempt, { firstMs, maxMs }) * (0.8 + Math.random() * 0.4);

@@ -13,8 +13,8 @@ export class TaskDelivery {
   /** Sequence in the work queue. */
   readonly sequence: number;
   /**
-   * How often the task has been delivered, starting at 1. The true number may be higher, because the count decreases when a standalone NATS
-   * server is killed.
+   * How often the task has been delivered, starting at 1. The true number may be higher, because a standalone NATS server can lose part of
+   * the count when it is killed.
    */
   readonly deliveries: number;
   #settled = false;
@@ -63,7 +63,10 @@ export class TaskDelivery {
     await this.#settle('+TERM');
   }
 
-  /** Removes the task from the queue and waits for the server's confirmation: only then is its subject free for the next task. */
+  /**
+   * Removes the task from the queue, and waits for the server's confirmation. The queue holds one task per subject, so the next task on
+   * this subject can be queued only after that confirmation.
+   */
   async ack(): Promise<void> {
     await this.#settle('+ACK');
   }

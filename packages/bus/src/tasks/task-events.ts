@@ -6,7 +6,7 @@ import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 /** Task events for logs and metrics. */
 export type TaskEvent =
   | { type: 'waiting'; task: Task; reason: WaitReason; message: string }
-  /** The task has stopped waiting for a slot in this worker. */
+  /** The task is no longer waiting for this worker to have the capacity to run it. */
   | { type: 'waited'; task: Task }
   | { type: 'cancelled'; task: Task }
   | { type: 'started'; task: Task; attempt: number }
@@ -19,7 +19,10 @@ export type TaskEvent =
    * connection to NATS.
    */
   | { type: 'left'; task: Task }
-  /** The task was returned to the queue because this worker is stopping, another worker was faster, or the task's store is unreachable. */
+  /**
+   * The task was returned to the queue. The possible reasons are that this worker is stopping, that another worker was faster, or that the
+   * task's backup store is unreachable.
+   */
   | { type: 'released'; subject: string }
   /** A NATS operation failed outside the task's handler. The queue will deliver the task again. */
   | { type: 'bus-failed'; subject?: string; error: EtcdOpsError }

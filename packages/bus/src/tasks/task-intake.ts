@@ -2,23 +2,23 @@ import { performance } from 'node:perf_hooks';
 import { endsWithin } from '@etcd-ops/core';
 
 export interface IntakeOptions {
-  /** How many recently started tasks a worker runs at once. */
+  /** The worker stops pulling tasks while this many recently started tasks are still running. */
   tasks: number;
   /** After this time, a running task stops counting against the limit, so the worker can pull the next task. */
   patienceMs: number;
 }
 
 /**
- * The fraction of CPU time that counts towards `patienceMs`, the time after which a task is considered slow. The fraction is below 1,
- * because a task in a busy process is probably just waiting for the CPU.
+ * A task counts as slow once it has run for `patienceMs`. Only this fraction of the time in which the process used the CPU counts towards
+ * that limit. The fraction is below 1, because a task in a busy process is probably not slow, but just waiting for the CPU.
  */
 const CPU_WEIGHT = 1 / 3;
 const POLL_MS = 50;
 
 /**
- * Returns the elapsed time that is compared with `patienceMs`: the event loop's idle time, plus a fraction of the CPU time. This clock
- * stops while the process is starved of CPU, so that the worker pulls no further tasks. Additional tasks would only delay each other until
- * their requests time out.
+ * Reads the clock that measures how long a task has run, for comparison with `patienceMs`. The clock is the event loop's idle time, plus a
+ * fraction of the CPU time. It stops while the process is starved of CPU, so that the worker then pulls no further tasks. Additional tasks
+ * would only delay each other until their requests time out.
  */
 function availableMs(): number {
   const { user, system } = process.cpuUsage();

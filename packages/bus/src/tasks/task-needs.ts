@@ -7,8 +7,8 @@ import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
  */
 export interface TaskNeeds<K extends Task['kind']> {
   /**
-   * Returns the name of the task's store. Slots are shared fairly between stores. By default, each cluster is treated as if it had its own
-   * store.
+   * Returns the name of the backup store that the task uses. The worker shares its capacity fairly between stores. By default, each cluster
+   * is treated as if it had its own store.
    */
   storeOf?: (task: TaskOf<K>) => string | undefined;
   /** Returns what prevents the task from running. It is called often while a task waits, so it MUST NOT make network requests. */

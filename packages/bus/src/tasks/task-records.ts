@@ -63,7 +63,10 @@ export class TaskRecords {
     );
   }
 
-  /** Returns when the current series of failures began. The series includes the tasks that failed permanently just before this task. */
+  /**
+   * Returns when the current series of failures began. The series includes earlier tasks of the same kind and cluster that failed
+   * permanently just before this task.
+   */
   async readFailingSince(task: TaskAddress): Promise<string | undefined> {
     const attempt = await this.attemptsAt(task);
     // Restores are independent of each other, so an earlier failure does not count.
@@ -101,7 +104,7 @@ export class TaskRecords {
     return since;
   }
 
-  /** Records that a waiting task starts to run, so its delivery counts as an attempt. */
+  /** Records that a waiting task starts to run. From then on, this delivery from the queue counts against the task's limit of attempts. */
   async endWaiting(task: TaskAddress, nowMs: number): Promise<void> {
     const kept = withoutWaiting(await this.attemptsAt(task));
     await this.recordAttempt(task, { ...kept, released: Math.max(0, kept.released - 1) }, nowMs);
@@ -127,7 +130,7 @@ export class TaskRecords {
       const tick = nextTick(found?.value.tick, done);
       const { tick: _, ...rest } = done;
       const value: LastDone = { ...rest, ...(tick === undefined ? {} : { tick }) };
-      // An unreadable document is overwritten without a comparison.
+      // If the stored record cannot be parsed, overwrite it without a compare-and-set.
       const written =
         found === undefined
           ? ((await this.#lastDone.create(key, value)) ??
@@ -197,8 +200,8 @@ function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone
 }
 
 /**
- * Ignores a document that cannot be parsed. These documents are only supplementary, so a document of another version must not stop the
- * work.
+ * Returns undefined for a task record that cannot be parsed, for example because another version of etcd-ops wrote it. Tasks can run
+ * without these records, so an unreadable record must not stop them.
  */
 async function readable<T>(found: Promise<Stored<T> | undefined>): Promise<Stored<T> | undefined> {
   try {

@@ -23,7 +23,7 @@ import type { FindUnreported, TaskOutcome, TaskHandler } from './task-handler.ts
 
 const CHECK_MS = 1_000;
 const NATS_PAUSE_MS = 1_000;
-/** Maximum number of attempts at a NATS operation. They take a few minutes in total, including their timeouts. */
+/** Maximum number of attempts at a NATS operation. With their timeouts, all attempts together take a few minutes. */
 const NATS_TRIES_MAX = 60;
 
 /**
@@ -75,8 +75,8 @@ const BUS_RETRY_MS = 1_000;
  */
 const HAND_OVER_MS = 500;
 /**
- * A task may be redelivered while its original worker is still running it. Other workers leave the task alone for up to this many
- * redeliveries. At 30 s per redelivery, this is one hour.
+ * The queue may redeliver a task while its original worker is still running it. For up to this many redeliveries, other workers do not run
+ * the task. At 30 s per redelivery, this is one hour.
  */
 const ORPHAN_REDELIVERIES_MAX = 120;
 /**
@@ -107,7 +107,7 @@ export class TaskRunner<K extends Task['kind']> {
       const task = decodeTask(this.#options.kind, delivery.text);
       if (isEtcdOpsError(task, 'BUS_VERSION_UNKNOWN') && delivery.deliveries < NEWER_DELIVERIES_MAX) {
         this.#options.onEvent({ type: 'newer', subject: delivery.subject, error: task });
-        // A task this version cannot decode does not count as an attempt.
+        // This version of etcd-ops cannot decode the task, so do not count this delivery against the task's limit of attempts.
         await this.#countReleased(delivery);
         delivery.nak(NEWER_RETRY_MS);
       } else if (task instanceof EtcdOpsError) {
@@ -148,7 +148,7 @@ export class TaskRunner<K extends Task['kind']> {
       if (end === 'returned') return;
       if (end === 'cancelled') return await this.#endCancelled(received, next.attempt);
       if (end !== 'granted') return await this.#giveUp(delivery, task, next.attempt, end);
-      // Read the records again. The queue may have delivered the task a second time, and that delivery may have run while this one waited.
+      // Read the task's records again. While the task was waiting here, the queue may have delivered it a second time, and it may have run.
       next = await this.#prepare(received);
     }
     if (next !== undefined) await this.#work(received, next, claim);
@@ -172,7 +172,8 @@ export class TaskRunner<K extends Task['kind']> {
     const attempt = Math.max(delivery.deliveries - (earlier?.released ?? 0), (earlier?.attempts ?? 0) + 1);
     const failure = earlier?.failure ?? vanished();
     const next = { attempt, earlier, before };
-    // This check comes before the attempt limit, so that work that finished in the last allowed attempt is still reported as done.
+    // Look for an unreported result before checking the limit of attempts. Work that finished in the last allowed attempt is then still
+    // reported as done.
     const unreported = await this.#findUnreported(task, attempt - 1);
     if (unreported === 'working') await this.#leave(delivery, task);
     else if (unreported !== undefined) await this.#finish(received, unreported, next);
@@ -187,9 +188,10 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   /**
-   * Reads the record of a task's attempts, and corrects its count of `released` deliveries (those that were not attempts). Old NATS servers
-   * count a delivery even if the worker that requested it has stopped (nats-io/nats-server, pull request 5338). No attempt begins while the
-   * record says that the task is waiting, so every delivery since the wait began is counted as `released`.
+   * Reads the record of a task's attempts, and corrects its field `released`, which counts the deliveries that were not attempts. The
+   * correction is needed because old NATS servers count a delivery even if the worker that requested it has stopped (nats-io/nats-server,
+   * pull request 5338). If the record says that the task is waiting, no attempt can have begun. Every delivery since the wait began is
+   * therefore added to `released`.
    */
   async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
     const found = await this.#records.takeOverAttempts(task);
@@ -227,7 +229,7 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'released', subject: delivery.subject });
   }
 
-  /** Retries an action while this worker keeps the task. */
+  /** Retries an action in this worker, without returning the task to the queue. */
   async #withRetries<T>({ subject }: TaskDelivery, action: () => Promise<T>): Promise<T> {
     const { abortSignal: signal, onEvent } = this.#options;
     const onFailure = (error: unknown): void =>
@@ -255,7 +257,7 @@ export class TaskRunner<K extends Task['kind']> {
     };
     try {
       using _checks = setInterval(() => {
-        // Publishes progress first, so that the job shows as running even if its first request hangs.
+        // Publish progress before the handler starts, so that the job shows as running even if the handler's first request hangs.
         if (isSilent && isRequested(task)) progress({ phase: 'start', bytesDone: 0 });
         claim.checkStore();
       }, CHECK_MS).unref();
@@ -287,8 +289,8 @@ export class TaskRunner<K extends Task['kind']> {
   ): Promise<void> {
     const { delivery, task, cancel } = received;
     const { abortSignal, stopSignal, needs, onEvent } = this.#options;
-    // A stopping process stops its services one after another. Wait until this service has been told to stop, before returning the task to
-    // the queue. Otherwise this service would pull the task and start it again at once.
+    // A process that shuts down stops its services one after another, so this service may still be pulling tasks. Wait for this service's
+    // own stop signal before returning the task to the queue. Otherwise this service would pull the task and start it again at once.
     const isStopping = isEtcdOpsError(error, 'CANCELLED') && error.facts['stopping'] === 'process';
     if (isStopping && !stopSignal.aborted) await once(stopSignal, 'abort');
     // Read the record of attempts again, because it may have changed. While this worker ran the task, the queue may have redelivered the
@@ -314,8 +316,8 @@ export class TaskRunner<K extends Task['kind']> {
   }
 
   /**
-   * Ends a cancelled job. A cancellation is not a failure, so it creates no dead letter and does not replace the cluster's last result of
-   * this kind.
+   * Ends a cancelled job. A cancellation is not a failure, so the task is not added to the dead-letter stream. The cluster's record of its
+   * last finished task of this kind is not replaced either.
    */
   async #endCancelled({ delivery, task, cancel }: Received<K>, attempt: number): Promise<void> {
     await this.#recordFailure(task, attempt, CANCELLED_JOB);
@@ -363,7 +365,7 @@ export class TaskRunner<K extends Task['kind']> {
     const final = attempt >= attemptsMax || isPermanent;
     const retryInMs = final ? 0 : this.#options.backoffMs(attempt, failure);
     this.#options.onEvent({ type: 'failed', task, attempt, failure, error, retryInMs });
-    // The failure is recorded first, so that a worker that abandons the task later can report the cause.
+    // Record the failure before anything else. If a worker later gives up on the task, it can then report this failure as the cause.
     await this.#record(task, { attempts: attempt, released: earlier?.released ?? 0, failure });
     if (final) await this.#giveUp(delivery, task, attempt, failure);
     else delivery.nak(retryInMs);

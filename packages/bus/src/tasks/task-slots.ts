@@ -2,28 +2,33 @@ import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 
-// Decides which of the tasks that a worker has received may run. Each running task occupies a slot. Round-robin scheduling would not be
-// fair, because slow tasks run longest and would eventually occupy all slots. Some slots are therefore reserved.
+// Decides which of the tasks that a worker has received may run. The worker has a fixed number of slots, and each running task occupies
+// one. Round-robin scheduling would not be fair, because slow tasks run longest and would eventually occupy all slots. Some slots are
+// therefore reserved.
 //
 // These rules always hold:
-// - At most `concurrencyMax` tasks run at once, and larger tasks have lower limits. This bounds memory and disk use, and leaves slots for
-//   small tasks. If scheduled tasks occupy all slots of the smallest size limit, one user request may exceed that limit. Otherwise the
-//   request would be stuck if the backup stores of all the scheduled tasks became slow at once.
-// - Under each limit, the last few free slots are reserved. A task gets no reserved slot in three cases: its cluster already has a slot,
-//   its store already has at least as many slots as are still free, or it is a scheduled task of a cluster that was recently slow. If
-//   there is only one cluster or store, nothing is reserved for other clusters or stores.
+// - At most `concurrencyMax` tasks run at once, and tasks above certain sizes have lower concurrency limits. This bounds memory and disk
+//   use, and leaves slots for small tasks.
+// - The limit for the smallest of those sizes has one exception. If scheduled tasks occupy all its slots, one user request may run in
+//   addition. Otherwise the request would be stuck if the backup stores of all the scheduled tasks became slow at once.
+// - Under each concurrency limit, the last few free slots are reserved. A task gets no reserved slot in three cases: its cluster already
+//   has a slot, its store already has at least as many slots as are still free, or it is a scheduled task of a cluster that was recently
+//   slow. If there is only one cluster or store, nothing is reserved for other clusters or stores.
 // - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
 //   task needs the slot.
 
 export interface SlotLimit {
   /** Maximum number of concurrent tasks. */
   concurrencyMax: number;
-  /** How many of the slots are reserved, so that one cluster or one store cannot occupy them all. The default is none. */
+  /**
+   * How many of the `concurrencyMax` slots for running tasks are reserved, so that one cluster or one store cannot occupy them all. The
+   * default is 0.
+   */
   reserved?: number;
 }
 
 export interface SlotOptions extends SlotLimit {
-  /** Further limits for the tasks above a size, by ascending size. */
+  /** Lower concurrency limits for large tasks. Each applies to the tasks above `aboveBytes`, and the list is in ascending order of size. */
   sizeLimits?: readonly (SlotLimit & { aboveBytes: number })[];
   /** If set, a task starts alongside other tasks only if there is enough free disk space for all of them. */
   usesDisk?: boolean;
@@ -32,7 +37,7 @@ export interface SlotOptions extends SlotLimit {
    * of the remaining memory, so that a smaller task still fits.
    */
   memory?: { bytesMax: number; needOf: (taskBytes: number) => number };
-  /** Whether the fleet has more than one cluster, and more than one store; default: both. */
+  /** Returns whether the deployment has more than one cluster, or more than one backup store. By default, both answers are true. */
   hasSeveral?: (what: 'clusters' | 'stores') => boolean;
 }
 
@@ -40,12 +45,12 @@ export interface SlotOptions extends SlotLimit {
 export interface Obstacle {
   reason: WaitReason;
   message: string;
-  /** Set if the obstacle is a fault, which `status` shows. */
+  /** Set if an error, such as a store outage, keeps the task from running. `status` shows this failure. */
   failure?: Failure;
 }
 
 export interface TaskSize {
-  /** The size of the task. A task of unknown size is treated as just above the smallest size limit. */
+  /** The size of the task in bytes. A task of unknown size is treated as just above the lowest threshold in `sizeLimits`. */
   bytes?: number | undefined;
   /** Free space of the disk that the task writes to. */
   roomBytes?: number | undefined;
@@ -93,7 +98,7 @@ interface Entry extends SlotDemand {
   preempt: AbortController;
 }
 
-/** The running tasks that count against one limit. */
+/** The running tasks that count against one concurrency limit. */
 interface Usage extends SlotLimit {
   aboveBytes: number;
   running: number;
@@ -109,18 +114,21 @@ const REVIEW_MS = 500;
  */
 const SLOW = { afterMs: 5_000, bytesPerMs: 1_000, remembersMs: 600_000 };
 /**
- * The fraction of the memory that is held in reserve. A task cannot use the reserve if its cluster was recently slow, or if its store
- * already has a running task.
+ * The fraction of the worker's memory that is held in reserve. A task cannot use the reserve if its cluster was recently slow, or if
+ * another task is already running for the same backup store.
  */
 const MEMORY_RESERVED = 1 / 3;
 /** A task needs disk space for two copies of a database: the original, and the compressed or rewritten copy. */
 const COPIES_ON_DISK = 2;
 /**
- * Once a task has run for this long, an unreachable store does not abort it, so that a short outage does not end a long upload. The task
- * keeps retrying until another task needs its slot.
+ * Once a task has run for this long, it is no longer aborted when its backup store becomes unreachable. A short outage therefore does not
+ * end a long upload. The task keeps retrying until another task is waiting to run in its place.
  */
 const YOUNG_MS = 30_000;
-/** Some calls to a store cannot be aborted, so a preempted task loses its slot after this time even if it has not returned. */
+/**
+ * An aborted task stops counting against the concurrency limits after this time, even if it is still running. The deadline is needed
+ * because some calls to a store cannot be aborted.
+ */
 const PREEMPT_GRACE_MS = 2_000;
 
 export class TaskSlots {
@@ -129,7 +137,7 @@ export class TaskSlots {
   readonly #waiting = new Set<Entry>();
   readonly #running = new Set<Entry>();
   readonly #slowUntilMs = new Map<string, number>();
-  /** Undefined if sizes do not matter. */
+  /** The size up to which a task counts as small. It is undefined if no limit depends on the sizes of tasks. */
   readonly #smallBytesMax: number | undefined;
   #isPolling = false;
 
@@ -264,7 +272,8 @@ export class TaskSlots {
     const free = concurrencyMax - running + (hasSpare && running === concurrencyMax ? 1 : 0);
     if (free <= 0) return false;
     if (free > reserved || running === 0 || !hasSeveral('clusters')) return true;
-    // A task whose size is not measured yet gets no reserved slot, because the measurement may show that its cluster is slow.
+    // The last free slots are reserved for clusters that are not slow. A task whose size is not measured yet gets none of them, because
+    // measuring it may show that its cluster is slow.
     if (entry.bytes === Infinity || clusters.has(entry.cluster) || this.#isDemoted(entry)) return false;
     return (byStore.get(entry.store) ?? 0) < free || !hasSeveral('stores');
   }
@@ -272,7 +281,7 @@ export class TaskSlots {
   #lackOfMemory(entry: Entry, { byStore }: Usage): Obstacle | undefined {
     const { memory, hasSeveral = () => true } = this.#options;
     if (memory === undefined) return undefined;
-    // Cap the need at half of the memory, so that a task can always start when no other task is running.
+    // Cap a task's estimated memory use at half of the total, so that the task can always start when no other task is running.
     const needOf = ({ bytes }: Entry): number => Math.min(memory.needOf(bytes), memory.bytesMax / 2);
     const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
     const isKeptOut = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));
@@ -335,7 +344,8 @@ export class TaskSlots {
   }
 
   /**
-   * Returns whether the task is treated as slow. A user's request is judged only by its own measurement, regardless of earlier slow tasks.
+   * Returns whether the task is treated as slow, which lowers its priority. For a user's request, earlier slow tasks of the cluster are
+   * ignored. Such a request is slow only if the cluster responded slowly when the request's size was measured.
    */
   #isDemoted(entry: Entry): boolean {
     return entry.isSilent === true || (!entry.isRequested && this.#isSlow(entry));

@@ -19,10 +19,11 @@ const POLL_PAUSE_MS = 200;
 export type Unreachable = 'forgotten' | 'unreadable';
 
 /**
- * Checks whether the queue contains, or will contain, tasks that their consumer never delivers. A standalone server that lost its newest
- * messages in a power failure reuses their sequences. The consumer remembers the old sequences, and treats the new tasks as already
- * delivered. nats-server 2.9 treats the new tasks as deleted, because its index of deletions may be newer than its messages. In both cases,
- * the undelivered tasks would block new tasks of the same kind and cluster indefinitely.
+ * Checks whether the queue contains, or will contain, tasks that their consumer never delivers. A standalone NATS server can lose its
+ * newest messages in a power failure, and then reuses their sequences for new tasks. This can go wrong in two ways. The consumer may
+ * remember the old sequences, and treat the new tasks as already delivered. And nats-server 2.9 may treat the new tasks as deleted, because
+ * its index of deletions may be newer than its messages. In both cases, the undelivered tasks would block new tasks of the same kind and
+ * cluster indefinitely.
  * @throws any NATS error, because the state is unknown without an answer.
  */
 export async function findUnreachableTasks(

@@ -44,8 +44,9 @@ export class UnreportedWork {
   }
 
   /**
-   * Searches for work that other processes have done on the task. The queue can deliver a task twice at almost the same time, and a search
-   * may lock the data that it reads. So the search runs only for the first delivery. For the second delivery, the result is `working`.
+   * Calls `find` to search for work that other processes have done on the task. The queue can deliver a task twice at almost the same time.
+   * Two concurrent searches could conflict, because a search may lock the data that it reads. So the search runs only for the first
+   * delivery, and the result for the second delivery is `working`.
    */
   async search<Found>(task: Task, find: () => Promise<Found>): Promise<Found | 'working'> {
     const key = keyOf(task);

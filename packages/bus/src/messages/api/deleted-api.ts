@@ -45,7 +45,8 @@ export const listedAccidentSchema = z.object({
 
 /**
  * One deletion as a user would see it, such as the deletion of a namespace with all its objects. `definition` means a CRD. `keys` counts
- * all deleted keys, `lasting` those that no controller recreates, and `back` the lasting keys that exist again.
+ * all deleted keys. `lasting` counts the deleted keys that no controller recreates, and `back` counts how many of the `lasting` keys exist
+ * again.
  */
 export const listedDeletionSchema = z.object({
   id: deletionIdSchema.describe('the id to pass to undelete --deletion'),
@@ -108,7 +109,7 @@ const { deletions, gaps, ...factsShape } = deletedListSchema.shape;
 
 export const deletedAnswerSchema = z.object({
   read: z.literal('deleted'),
-  /** Only the first page has this field. */
+  /** Only the first page of a paginated reply has this field. */
   list: z.object(factsShape).exactOptional(),
   deletions,
   gaps,

@@ -3,7 +3,7 @@ import { comparedSideSchema, continuesSchema, keysShape, keyTextSchema, pageShap
 import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 import { optionalWarningsShape } from '../warnings-shape.ts';
 
-/** A time, a revision, a revision with its timeline (`184467@2`), or `latest`. */
+/** A point in time, given as a timestamp, a revision, `latest`, or `184467@2` for a revision in backup history (timeline) 2. */
 const momentWordSchema = z.string().min(1).max(64);
 
 /** `etcdops.diff`: returns the keys that were created, changed and deleted between two points in time. */
@@ -24,7 +24,7 @@ export type DiffRequest = z.infer<typeof diffRequestSchema>;
 export const diffAnswerSchema = z.object({
   read: z.literal('diff'),
   ...optionalWarningsShape,
-  /** The two compared states. Only the first page has them. */
+  /** Describes the two points in time that are compared. Only the first page of the reply has these fields. */
   from: comparedSideSchema.exactOptional(),
   to: comparedSideSchema.exactOptional(),
   /** The same fields as in `etcd-ops diff -o json`, in the order of the keys. */

@@ -9,7 +9,7 @@ import { captureFactsSchema } from '../owner.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema } from '../tasks/task-base.ts';
 
-/** The location of a store. `server` is the host of its endpoint, or else its account or region. */
+/** The location of a backup store. `server` is the host name of the store's endpoint. Without an endpoint, it is the account or region. */
 const storeLocationSchema = z.object({ bucket: z.string(), server: z.string().exactOptional() });
 export type StoreLocation = z.infer<typeof storeLocationSchema>;
 
@@ -66,8 +66,8 @@ const provenSchema = z.object({
 });
 
 /**
- * The deletion alarms that are still open. An alarm stays open until the deletion is undone, or the backup that the alarm protects from
- * retention is released.
+ * The open alarms about deletions in etcd. An alarm protects a backup from before the deletion against expiry. The alarm stays open until
+ * the deletion is undone, or that protection is removed.
  */
 const openAlarmsSchema = z.object({
   open: z.number().int().min(1),
@@ -87,7 +87,10 @@ const openAlarmsSchema = z.object({
     })
     /** The id is absent if several deletions together triggered the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
-  /** The few most severe alarms, newest first among equally severe ones. Restorers up to version 0.3 do not send this field. */
+  /**
+   * The few most severe alarms. Among equally severe alarms, the newest comes first. Up to etcd-ops 0.3, the restorer service does not send
+   * this field.
+   */
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
@@ -109,7 +112,7 @@ const lastStoredSchema = z.object({
   /** Time of the last test restore whose result matched the cluster's data. Tests from before a restore of the cluster count too. */
   provenMs: z.number().min(0).exactOptional(),
   proofFailedMs: z.number().min(0).exactOptional(),
-  /** When the oldest backed-up history of the cluster (its oldest timeline) began. */
+  /** When the cluster's oldest backup history (timeline) began. A new history begins after each restore. */
   beganMs: z.number().min(0).exactOptional(),
   /** True if the cluster's current history (its newest timeline) began with a restore from a snapshot. */
   isRestored: z.boolean().exactOptional(),
@@ -136,7 +139,7 @@ const repositoryReadingSchema = z.object({
   proven: provenSchema.exactOptional(),
   /** The last backups and test restores, for the metrics. Servers of etcd-ops 0.9 and earlier do not send this field. */
   lastStored: lastStoredSchema.exactOptional(),
-  /** The record of a test restore cannot be read. */
+  /** Set if the stored result of a test restore cannot be read. */
   hasUnreadableProof: z.literal(true).exactOptional(),
   problems: z.array(
     z.object({
@@ -178,12 +181,18 @@ export const clusterReportSchema = z.object({
     .exactOptional(),
   /** The stores that are local directories, although their settings look like a remote location. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),
-  /** The machines that could not take over the work for this cluster in a failover. Restorers up to version 0.8 do not send this field. */
+  /**
+   * The machines that would be unable to take over this cluster's backups in a failover. Up to etcd-ops 0.8, the restorer service does not
+   * send this field.
+   */
   unableMachines: z.array(unableMachineSchema).exactOptional(),
   /** The mirrors that have reported their status in the last few days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),
-  /** The state of the repository. It is absent until the repository has been read, and restorers up to version 0.3 never send it. */
+  /**
+   * The state of the cluster's backups in the store. The field is absent until the restorer service has read them. Versions up to 0.3 never
+   * send it.
+   */
   repository: repositoryReadingSchema.exactOptional(),
   /** The notification channels that are failing. The field is absent if that is unknown. */
   undelivered: deliverySchema.shape.failures.exactOptional(),
@@ -205,7 +214,8 @@ export const fleetAnswerSchema = z.object({
   /** Whether each service is running, as in `etcdops.status`. The values may be up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
   /**
-   * The NATS nodes that are down or lagging. The field is absent if their state is unknown, and restorers up to version 0.7 do not send it.
+   * The NATS nodes that are down or lagging. The field is absent if the state of the nodes is unknown, or if the reply comes from etcd-ops
+   * 0.7 or earlier.
    */
   degradedNodes: z.array(natsNodeSchema).exactOptional(),
   /** For a request with `confirm`: whether the stores responded in time. */

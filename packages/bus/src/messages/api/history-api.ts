@@ -37,18 +37,18 @@ export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 export const historyAnswerSchema = z.object({
   read: z.literal('history'),
   ...optionalWarningsShape,
-  /** The timeline that was read. Only the first page has this field. */
+  /** The number of the backup history (timeline) that was read. Only the first page of the reply has this field. */
   timeline: timelineSchema.exactOptional(),
   /** The same fields as in `etcd-ops history -o json`. */
   history: z.array(
     z.object({
       revision: revisionSchema,
-      /** The timeline of the revision. It is set only for a revision from before a restore. */
+      /** The backup history (timeline) to which the revision belongs. It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
       /**
-       * Replaces `time` if it is known only that the revision was written before this time. The revision may have been written much
-       * earlier.
+       * An upper bound for the time at which the revision was written. It replaces `time` if the exact time is unknown. The revision may
+       * have been written much earlier.
        */
       before: isoTimeSchema.exactOptional(),
       key: keyTextSchema,

@@ -37,7 +37,9 @@ export const jobAnswerSchema = z.object({
   /** Failed attempts so far. */
   attempts: z.number().int().min(0),
   waitingFor: waitingForSchema.exactOptional(),
-  /** Set from the cancellation until the worker has stopped the job. The state then becomes `failed`, with the code CANCELLED. */
+  /**
+   * Set from the time the job is cancelled until the worker has stopped it. The job's state then becomes `failed`, with the code CANCELLED.
+   */
   cancelRequestedAt: isoTimeSchema.exactOptional(),
   /** The latest progress report. */
   progress: progressSchema.exactOptional(),

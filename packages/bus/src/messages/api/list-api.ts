@@ -24,7 +24,9 @@ export const listAnswerSchema = z.object({
       compactRevision: z.number().int().min(-1),
       createdAt: isoTimeSchema,
       bytes: z.number().int().min(0),
-      /** The last time at which the cluster was seen at or below this revision. The field is absent if no time is known. */
+      /**
+       * The latest time at which etcd's revision was known not to exceed this snapshot's revision. The field is absent if no time is known.
+       */
       seenAt: isoTimeSchema.exactOptional(),
       /**
        * Why the snapshot was taken. Snapshots with the cause `compact` or `import` were built from other backups instead of being taken

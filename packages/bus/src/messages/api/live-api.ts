@@ -23,8 +23,8 @@ const LIVE_CALLS = [
 export type LiveCall = (typeof LIVE_CALLS)[number];
 
 /**
- * `etcdops.live`: the web console asks a restorer service to read or change a running etcd, with the restorer's credentials. The answer is
- * compressed JSON, as for `etcdops.view`.
+ * `etcdops.live`: the web console asks the restore service to read or change a running etcd. The service uses its own etcd credentials. The
+ * answer is compressed JSON, as for `etcdops.view`.
  */
 export const liveRequestSchema = z.strictObject({
   cluster: nameSchema,

@@ -7,9 +7,9 @@ export const pinRequestSchema = z.strictObject({
   cluster: nameSchema,
   revision: revisionSchema.min(1).exactOptional(),
   timeline: timelineSchema.exactOptional(),
-  /** A name for the pinned point in time. Other requests accept this name in their `snapshot` field. */
+  /** A name for the protected (pinned) point in time. Other requests accept this name in their `snapshot` field. */
   name: z.string().min(1).max(200).exactOptional(),
-  /** Why the pin was created. It is required for a new pin without a name. */
+  /** Why this point in time is protected from deletion (pinned). A new pin needs a reason if it has no name. */
   reason: z.string().min(1).max(1_000).exactOptional(),
   /** When the pin expires. By default it never does. */
   until: isoTimeSchema.exactOptional(),
@@ -18,7 +18,7 @@ export const pinRequestSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{8}$/)
     .exactOptional(),
-  /** Releases the pin with this name or id, instead of creating one. */
+  /** Removes (releases) the pin with this name or ID, instead of creating a pin. The backups that the pin protected can then expire. */
   release: z.string().min(1).max(200).exactOptional(),
 });
 export type PinRequest = z.infer<typeof pinRequestSchema>;

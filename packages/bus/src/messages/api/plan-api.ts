@@ -22,14 +22,16 @@ export const planAnswerSchema = z.object({
   cutFull: z.boolean(),
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),
-  /** The host whose directories were checked. The restore itself may run on another host in the same pool of restorers. */
+  /**
+   * The host whose directories were checked. The restore itself may run on any other host whose restore service is in the same worker pool.
+   */
   host: z.string().exactOptional(),
   expectedDbBytes: z.number().int().min(0),
   /** The members of the restored cluster. The field is absent if the request has neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),
   /**
-   * Tells the user about another restore of the cluster in the last hour. The client may have timed out before it received the reply to
-   * that restore.
+   * A note that mentions another restore of this cluster from the last hour. The user may not know about that restore, because the client
+   * may have timed out before it received the reply.
    */
   earlier: z.string().exactOptional(),
   ...restoreChosenShape,

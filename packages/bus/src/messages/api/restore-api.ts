@@ -35,7 +35,10 @@ const requestShape = {
   startWithin: typedDurationSchema.exactOptional(),
   /** Delays the reply until the job has finished. */
   wait: z.boolean().exactOptional(),
-  /** Restores every member, with start files and a new cluster token. Without `initialCluster`, the member list comes from the backups. */
+  /**
+   * Restores every member, writes the files with etcd's start-up settings, and uses a new cluster token. Without `initialCluster`, the
+   * member list comes from the backups.
+   */
   allMembers: z.boolean().exactOptional(),
   /** The member to restore. The default is the only member in `initialCluster`, or else the name `default`. */
   name: nameSchema.exactOptional(),
@@ -73,8 +76,8 @@ export const restoreRequestSchema = z.strictObject(requestShape, {
 export type RestoreRequest = z.infer<typeof restoreRequestSchema>;
 
 /**
- * The reply to a restore request. Progress and the result are published under its `id`. Restorers up to version 0.5 send only the first
- * three fields.
+ * The reply to a restore request. Progress and the result are published under the `id` in this reply. Up to etcd-ops 0.5, the restore
+ * service sends only the first three fields.
  */
 export const restoreAnswerSchema = z.object({
   id: nameSchema,
@@ -95,8 +98,8 @@ export const restoreAnswerSchema = z.object({
    */
   warnings: z.array(z.string()).exactOptional(),
   /**
-   * Tells the user about another restore of the cluster in the last hour. The client may have timed out before it received the reply to
-   * that restore.
+   * A note that mentions another restore of this cluster from the last hour. The user may not know about that restore, because the client
+   * may have timed out before it received the reply.
    */
   earlier: z.string().exactOptional(),
   /** The command that shows the job. */

@@ -5,7 +5,10 @@ import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../ta
 import { undeleteAnswerSchema, undoOptionsShape, undoSelectionShape, writeShape } from './undelete-api.ts';
 import { undeleteReportShape } from '../undelete-report.ts';
 
-/** Categories of deletions that can destroy data, such as those of namespaces. A rollback needs an explicit permission for each. */
+/**
+ * Categories of deletions that can destroy data, such as deleting a namespace. A rollback makes such a deletion only if the user allows its
+ * category.
+ */
 const guardedSchema = z.array(z.enum(GUARDED));
 
 /** The options of a rollback. The command line, the NATS API, the HTTP API and the operator's tasks all share this definition. */
@@ -51,7 +54,7 @@ export const rollbackRequestSchema = z.strictObject({
    */
   timeText: z.string().min(1).max(200).exactOptional(),
   ...rollbackOptionsShape,
-  /** Number of changes that get a diff; default: none. Diffs contain values, except those of Secrets. */
+  /** How many of the planned changes are shown with a diff. The default is 0. Diffs contain the keys' values, except for Secrets. */
   diffs: z.number().int().min(0).max(1_000_000).exactOptional(),
   ...writeShape,
 });
@@ -132,7 +135,7 @@ export const rollbackReportShape = {
 
 export const rollbackAnswerSchema = z.object({
   read: z.literal('rollback'),
-  /** Only the first page has these fields. */
+  /** Only the first page of a paginated reply has these fields. */
   moment: momentFactsSchema.exactOptional(),
   plan: undeleteAnswerSchema.shape.plan,
   ...rollbackReportShape,

@@ -8,11 +8,11 @@ export const settingsAnswerSchema = z.object({
   cluster: nameSchema,
   /** `file` if `apply` or `up` registered the cluster from a file, and `operator` if the cluster was registered individually. */
   managedBy: z.enum(['file', 'operator']),
-  /** The directories under which the answering restorer may write restores. */
+  /** The parent directories in which the restore service that sent this reply may write restored data. */
   restoreRoots: z.array(z.string()),
   /**
-   * The etcd members that have a restore service running in a worker pool named after the member. This is the case when each member's host
-   * runs its own restore service. The field is present only if at least two members qualify.
+   * The etcd members that have their own restore service. Such a service runs on the member's host, in a worker pool that is named after
+   * the member. The field is present only if at least two members have one.
    */
   memberPools: z.array(nameSchema).max(64).exactOptional(),
   settings: z.array(

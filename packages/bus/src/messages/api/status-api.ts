@@ -22,7 +22,7 @@ export type StatusRequest = z.infer<typeof statusRequestSchema>;
 
 /** A failure that has not been followed by a success. */
 export const standingFailureSchema = failureSchema.extend({
-  /** `capture`, or the kind of the task. */
+  /** What failed: `capture` for the etcd watch, or else the kind of the failed task. */
   of: z.string().min(1).max(64),
   at: isoTimeSchema,
   /** When the series of failures began. `at` is the time of the latest failure. */
@@ -31,7 +31,7 @@ export const standingFailureSchema = failureSchema.extend({
   attempts: z.number().int().min(1).exactOptional(),
 });
 
-/** The schedules in a cluster's spec. The client calculates the next run times from them. */
+/** The backup and maintenance schedules that are configured for a cluster. The client calculates the next run times from them. */
 export const schedulesSchema = z.object({
   timezone: z.string(),
   full: z.string(),
@@ -42,7 +42,7 @@ export const schedulesSchema = z.object({
   defrag: z.string().exactOptional(),
 });
 
-/** The newest state in the repository. Every change before `at` is in it. */
+/** The newest etcd revision in the backups. Every change before the time `at` has been uploaded. */
 export const durableStateSchema = z.object({ timeline: timelineSchema, revision: revisionSchema, at: isoTimeSchema });
 
 export const oldRestoresSchema = z.object({
@@ -95,10 +95,10 @@ export const statusAnswerSchema = z.object({
        */
       store: z.record(z.string(), z.unknown()).exactOptional(),
       owner: ownerSchema.exactOptional(),
-      /** Where the next delta begins. */
+      /** How far the event stream has been uploaded. The next delta begins at this position. */
       position: positionSchema.exactOptional(),
       durable: durableStateSchema.exactOptional(),
-      /** The backlog in the cluster's event stream. */
+      /** The captured changes in the cluster's event stream that are not uploaded yet. */
       events: z
         .object({ messages: z.number().int(), bytes: z.number().int(), lastSequence: z.number().int() })
         .exactOptional(),
@@ -123,7 +123,8 @@ export const statusAnswerSchema = z.object({
         )
         .exactOptional(),
       /**
-       * The machines that could not take over the work for this cluster in a failover. Restorers up to version 0.8 do not send this field.
+       * The machines that would be unable to take over this cluster's backups in a failover. Up to etcd-ops 0.8, the restorer service does
+       * not send this field.
        */
       unableMachines: z.array(unableMachineSchema).exactOptional(),
       /** The mirrors that have reported their status in the last few days. */

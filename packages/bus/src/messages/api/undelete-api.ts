@@ -107,11 +107,11 @@ export const writeShape = {
    */
   write: digestSchema.unwrap().exactOptional(),
   /**
-   * If true, the undelete is planned without waiting for the backups to catch up, so that endangered volumes are found quickly. The
-   * resulting plan can only be used to protect volumes, by sending `ONLY_VOLUMES` as `write`.
+   * If true, the undelete is planned without waiting until the newest changes are uploaded. This quickly finds the volumes that Kubernetes
+   * is about to delete. The resulting plan can only be used to protect those volumes, by sending `ONLY_VOLUMES` as `write`.
    */
   atOnce: z.boolean().exactOptional(),
-  /** The user name for the audit trail. The restorer does not verify it. */
+  /** The user name for the audit trail. The restore service records the name without verifying it. */
   user: z.string().min(1).max(4_096).exactOptional(),
 };
 
@@ -128,7 +128,7 @@ export type UndeleteRequest = z.infer<typeof undeleteRequestSchema>;
 
 export const undeleteAnswerSchema = z.object({
   read: z.literal('undelete'),
-  /** Only the first page has these fields. */
+  /** Only the first page of a paginated reply has these fields. */
   moment: momentFactsSchema.exactOptional(),
   /** Identifies the plan. To apply the plan, the client sends this value as `write`. */
   plan: digestSchema.unwrap().exactOptional(),

@@ -15,9 +15,9 @@ export const usageRequestSchema = z.strictObject({
   ...readMomentShape,
   /** Reads the state just before the most recent deletion of the selected objects. */
   beforeDeleteSelected: z.literal(true).exactOptional(),
-  /** Number of slashes that make a prefix; default 2. */
+  /** Keys are grouped by their prefix up to this many slashes. The default is 2. */
   depth: z.number().int().min(0).max(1_000).exactOptional(),
-  /** Maximum number of prefixes and of busiest keys; default 20, 0 means all. */
+  /** Maximum length of each of the two lists in the reply, `prefixes` and `busiest`. The default is 20, and 0 means no limit. */
   limit: z.number().int().min(0).exactOptional(),
   /** A time or revision. If it is set, the reply also shows the growth since then. */
   since: z.string().min(1).max(64).exactOptional(),
@@ -26,7 +26,7 @@ export type UsageRequest = z.infer<typeof usageRequestSchema>;
 
 export const usageAnswerSchema = z.object({
   read: z.literal('usage'),
-  /** Only the first page has these fields. */
+  /** Only the first page of a paginated reply has these fields. */
   moment: momentFactsSchema.exactOptional(),
   since: revisionSchema.exactOptional(),
   total: z.object({ ...countsShape, ...beforeShape }).exactOptional(),

@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 
 /**
- * `etcdops.verify`: verifies backups. `quick` checks names and sizes, `read` reads every byte, and `prove` runs a test restore and hashes
- * the result. Without `revision`, `snapshot` or `all`, it verifies the chains that are needed to restore the newest state.
+ * `etcdops.verify`: verifies backups at one of three levels. `quick` checks names and sizes, `read` reads every byte, and `prove` runs a
+ * test restore and hashes the result. Without `revision`, `snapshot` or `all`, the request verifies only the full snapshots and deltas that
+ * are needed to restore the newest state.
  */
 export const verifyRequestSchema = z.strictObject({
   cluster: nameSchema,

@@ -24,7 +24,10 @@ export type ViewName = (typeof VIEWS)[number];
 export const viewRequestSchema = z.strictObject({
   cluster: nameSchema,
   view: z.enum(VIEWS),
-  /** The backed-up state to read, as `<revision>@<timeline>`, such as `48210377@2`. */
+  /**
+   * The backed-up state to read, as `<revision>@<timeline>`. For example, `48210377@2` is a revision in the cluster's second backup
+   * history.
+   */
   moment: z.string().max(64).exactOptional(),
   query: z.record(z.string(), z.unknown()).exactOptional(),
 });

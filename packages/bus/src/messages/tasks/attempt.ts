@@ -13,8 +13,8 @@ export const attemptSchema = z.object({
   /** Number of attempts that failed, or whose worker disappeared. */
   attempts: z.number().int().min(0),
   /**
-   * The number of deliveries in which the task only waited, or which a stopping worker handed back to the queue. These deliveries do not
-   * count as attempts.
+   * How often NATS delivered the task without the task being attempted. Either the task had to wait, or the worker was shutting down and
+   * returned the task to the queue. These deliveries do not count as attempts.
    */
   released: z.number().int().min(0),
   failure: failureSchema.exactOptional(),

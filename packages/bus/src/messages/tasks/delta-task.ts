@@ -5,7 +5,7 @@ import { taskBaseShape } from './task-base.ts';
 export const deltaTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('delta'),
-  /** Last stream sequence to include. A task that starts late also includes what has arrived since. */
+  /** The last sequence of the event stream that the delta includes. If the task starts late, the delta also includes newer messages. */
   cutSequence: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER),
   cause: z.enum(['period', 'bytes', 'flush']),
 });

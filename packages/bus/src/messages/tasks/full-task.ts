@@ -7,13 +7,13 @@ export const fullTaskSchema = z.object({
   kind: z.literal('full'),
   cause: z.enum(['schedule', 'first', 'request', 'gap', 'fork', 'delta-bytes', 'auth-change', 'catch-up', 'proof']),
   /**
-   * For a `catch-up`: the last captured revision. The changes after it are extracted from the snapshot and uploaded as deltas, unless the
-   * snapshot is compacted beyond this revision.
+   * The last captured revision. It is set for a `catch-up` snapshot, which recovers changes that the watcher missed. The changes after this
+   * revision are extracted from the snapshot and uploaded as deltas, unless etcd has already compacted beyond this revision.
    */
   after: revisionSchema.exactOptional(),
   /**
-   * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot's manifest then marks the snapshot as
-   * interim.
+   * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot is then marked as `interim` in its metadata
+   * file (the manifest).
    */
   interim: z.literal(true).exactOptional(),
   /** Disables I/O throttling, because a recovery is waiting for this full snapshot. */

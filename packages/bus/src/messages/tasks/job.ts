@@ -15,9 +15,11 @@ export const jobSchema = z.object({
   startBefore: isoTimeSchema.exactOptional(),
   /** For a restore to a time: the name or offset of the time zone in which the user entered the time. */
   zone: z.string().exactOptional(),
-  /** For a restore that is being planned: the deadline for queueing its task. After it, the task is never queued. */
+  /**
+   * For a restore that is being planned: the deadline for queueing the restore task. If planning takes longer, the task is never queued.
+   */
   queueBefore: isoTimeSchema.exactOptional(),
-  /** For a restore that was refused without a task: the reason. */
+  /** Why a restore request was refused, if that happened before a task was queued. */
   refusal: failureSchema.exactOptional(),
   /** For a restore with a client-supplied id: the resolved point in time, and a digest that identifies a retry of the same request. */
   request: z.object({ target: restoreTargetSchema, digest: z.string() }).exactOptional(),

@@ -23,7 +23,7 @@ export const taskBaseShape = {
   version: z.literal(1),
   id: nameSchema,
   cluster: nameSchema,
-  /** `any`, or the pool label of the hosts that may run the task. */
+  /** The worker pool that may run the task. A pool is a group of hosts with the same label, and `any` allows every host. */
   pool: nameSchema.default('any'),
   /** The scheduled time of the task, called its tick. A task runs at most once per tick. */
   tick: isoTimeSchema.exactOptional(),

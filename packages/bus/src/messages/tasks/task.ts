@@ -6,7 +6,7 @@ import { verifyTaskSchema } from './verify-task.ts';
 import { taskBaseShape } from './task-base.ts';
 import { destinationNameSchema } from '../destination-spec.ts';
 
-/** Copies the contents of a cluster's store to one of its destinations and applies the destination's retention there. */
+/** Copies a cluster's backups to one of its secondary stores (a destination), and applies that store's retention policy. */
 const copyTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('copy'),
@@ -35,13 +35,16 @@ const mergeTaskSchema = z.object({
   kind: z.literal('merge'),
   cause: z.enum(['schedule', 'request']),
   /**
-   * If set, the task merges the newest full snapshot and its deltas into an interim full snapshot, instead of merging small deltas. A
-   * restorer of version 0.2 ignores this field, and reports no `base`.
+   * If set, the task does not merge small deltas. It instead builds an extra (interim) full snapshot from the newest full snapshot and its
+   * deltas. The restore service of etcd-ops 0.2 ignores this field, so its task result has no `base`.
    */
   interim: z.literal(true).exactOptional(),
 });
 
-/** Records a hash of the running cluster's data, if etcd has already computed one or the spec allows computing one. */
+/**
+ * Records a HashKV result of the running cluster, with which test restores are later compared. The task uses a hash that etcd has already
+ * computed, or has etcd compute one if the cluster's settings allow that.
+ */
 const witnessTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('witness'),
