@@ -5,13 +5,16 @@ import { drainBacklog, type DrainOptions } from './drain-backlog.ts';
 type Options = Omit<DrainOptions, 'wroteLast' | 'mayStore'>;
 
 /**
- * The pauses between attempts to upload the backlog. The pause doubles after each attempt, because each attempt has to start nats-server.
- * After a failure, which may be temporary, the pause grows to `afterFailure`. After a decision not to upload, which seldom changes, it
- * grows to `afterVerdict`.
+ * The pauses between attempts to upload the backlog (captured changes that are not uploaded yet). Attempts are expensive, because each has
+ * to start nats-server, so the pause doubles every time. If an attempt failed, the cause may be temporary, and the pause grows only up to
+ * `afterFailure`. If an attempt decided not to upload, that decision seldom changes, and the pause grows up to `afterVerdict`.
  */
 const PAUSE_MS = { first: 5_000, afterFailure: 30_000, afterVerdict: 900_000 };
 
-/** Decides when a host without a running daemon uploads (drains) the backlog in its private NATS. */
+/**
+ * Decides when to upload the changes that were left in this host's private NATS server after its daemon stopped. These changes are the
+ * backlog, and uploading them is called draining.
+ */
 export class Backlog {
   readonly #options: Options;
   readonly #mark: UnflushedMark;
@@ -29,16 +32,17 @@ export class Backlog {
   }
 
   /**
-   * Returns whether it is time to try to upload the backlog. Normally this requires an `UnflushedMark`, which records that there may be a
-   * backlog. Versions up to 0.8 did not write that mark, so the most recently active host tries even if the mark is missing.
+   * Returns whether it is time to try to upload leftover changes. Normally an attempt needs an `UnflushedMark`, with which a daemon records
+   * that it may have changes that are not uploaded. Versions up to 0.8 did not write that mark. So the host that last wrote to the backups
+   * (`wroteLast`) tries even without the mark.
    */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);
   }
 
   /**
-   * Starts an upload attempt, unless one is running. The attempt runs in the background, because it may wait a minute for the fencing
-   * check, and etcd may become reachable again during that wait.
+   * Starts an upload attempt in the background, unless one is running. The attempt may spend a minute on checking that no other daemon is
+   * writing to the backups (fencing). The caller must not wait for that, because etcd may become reachable again in the meantime.
    */
   startDraining({ wroteLast }: { wroteLast: boolean }): void {
     if (this.#attempt !== undefined) return;
@@ -47,14 +51,15 @@ export class Backlog {
     this.#attempt = { stop, ended: ended.finally(() => (this.#attempt = undefined)) };
   }
 
-  /** Cancels the current attempt and waits for it to end, which releases the state directory. */
+  /** Cancels the current upload attempt and waits for it to end. The lock on the daemon's state directory is then free. */
   async stopDraining(): Promise<void> {
     this.#attempt?.stop.abort();
     await this.#attempt?.ended;
   }
 
   /**
-   * Discards the backlog if another host has already backed up the same revisions. Otherwise this host's next daemon would upload it.
+   * Discards this host's leftover changes if another host has already backed up the same revisions. If the changes were kept, the next
+   * daemon on this host would upload them.
    * @throws EtcdOpsError STORE_..., CANCELLED. Errors of the state directory are ignored here, because the next daemon reports them.
    */
   async discardReplaced(): Promise<void> {

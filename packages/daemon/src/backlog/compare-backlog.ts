@@ -12,7 +12,10 @@ import {
 } from '@etcd-ops/core';
 
 export interface BacklogComparison {
-  /** The cluster whose backlog is compared. Its store is opened only if the event stream has rows that are not recorded as uploaded. */
+  /**
+   * The cluster whose captured changes are compared with its backups. The backup store is opened only if some of these changes are not
+   * recorded as uploaded.
+   */
   cluster: ClusterSpec;
   /** Loads the keys for encrypted deltas. */
   identities?: (() => Promise<Identities | undefined>) | undefined;
@@ -63,7 +66,10 @@ export async function isBacklogStored(bus: Bus, options: BacklogComparison): Pro
   return !hasUnreadMessages;
 }
 
-/** Yields the stored rows from the given revision up to the first gap. The deltas are sorted by their first revision, and may overlap. */
+/**
+ * Yields the key changes in the uploaded deltas, from the given revision up to the first missing revision. The deltas are sorted by their
+ * first revision, and may overlap.
+ */
 async function* readStoredRows(
   store: ObjectStore,
   deltas: readonly DeltaEntry[],

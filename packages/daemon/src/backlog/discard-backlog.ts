@@ -19,8 +19,9 @@ export interface DiscardOptions extends BacklogComparison {
 }
 
 /**
- * Removes a cluster's events and its upload position, so that the capture resumes from the end of the backups.
- * @throws EtcdOpsError BUS_..., CANCELLED; errors of the file system. After an error, the events are kept.
+ * Removes a cluster's captured changes from NATS, together with the record of how far they were uploaded. Capturing then resumes from the
+ * end of the backups.
+ * @throws EtcdOpsError BUS_..., CANCELLED; errors of the file system. After an error, the changes are kept.
  */
 export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const { stateDir, logger, signal } = options;
@@ -41,8 +42,9 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
 }
 
 /**
- * Discards the backlog if the state directory was found to be older than the repository. This happens when a host is reverted to an old
- * disk image. While the store was unreachable, such a host may have captured different changes for revisions that are already backed up.
+ * Discards the changes that are not uploaded yet, if the daemon's state directory was found to be older than the backups. This happens when
+ * a host is reverted to an old disk image. If the store was unreachable afterwards, the host may have captured different changes for
+ * revisions that are already backed up.
  */
 export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const files = new FenceFiles(options.stateDir, options.cluster);
@@ -52,8 +54,9 @@ export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions):
 }
 
 /**
- * Discards the backlog if another daemon has uploaded changes for the same revisions. A daemon without --standby calls this at startup, and
- * must be able to capture while the store is down. So the backlog is kept if the store has not responded by the `deadline`.
+ * Discards the changes that are not uploaded yet, if another daemon has uploaded changes for the same revisions. A daemon without --standby
+ * calls this at startup. That daemon must be able to start while the store is down, so the changes are kept if the store has not responded
+ * by the `deadline`.
  */
 export async function discardReplacedBacklog(bus: Bus, options: DiscardOptions, deadline: AbortSignal): Promise<void> {
   const cluster = options.cluster.name;

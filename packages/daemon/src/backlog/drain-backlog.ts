@@ -23,8 +23,8 @@ export interface DrainOptions extends DiscardOptions {
 }
 
 /**
- * Uploads the backlog in the private NATS while no daemon is using that NATS. This does not need etcd, and does not change the writer
- * records. Returns whether the backlog is empty afterwards.
+ * Uploads the changes that are left in the private NATS server (the backlog) while no daemon is using that server. This does not need etcd,
+ * and does not change the records in the store that say which daemon is active. Returns whether the backlog is empty afterwards.
  * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
  */
 export async function drainBacklog(options: DrainOptions): Promise<boolean> {
@@ -43,13 +43,14 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
     return true;
   }
   if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
-  // Fencing protects a store only if the store is in a registered cluster's configuration. The configuration may have changed since the
-  // daemon last started, so register it again.
+  // Register the cluster's configuration in NATS again, because it may have changed since the daemon last started. The check against
+  // concurrent uploads by other daemons (fencing) covers only the stores in the registered configuration.
   await applyClusters(bus, [spec], () => false);
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
   await using context = await createServiceContext({ ...directories, bus, logger, metrics, storeSignal: signal });
-  // `onOutdated` does nothing: the fencing check records that the state directory is outdated, so the next attempt discards the events.
+  // `onOutdated` has nothing to do. If the state directory is older than the backups, the fencing check itself records that fact, and the
+  // next upload attempt discards the captured changes.
   const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
   const { changed, summary } = await storeEventStream(fenced, spec, signal);
   if (changed === true) {

@@ -18,11 +18,12 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * How the backlog in a private NATS relates to the backups, to which another host may have written in the meantime:
+ * How a daemon's backlog (captured changes that are not uploaded yet) relates to the backups. Another host may have written to the backups
+ * since those changes were captured.
  *
  * - `covered`: the backups already have these revision numbers, with the same or with different changes.
  * - `contradicts`: the backups have different changes at one of these revisions.
- * - `fills`: the backlog belongs in a gap, or at the end of an earlier timeline.
+ * - `fills`: the backlog belongs in a gap in the backups, or at the end of an earlier backup history (timeline).
  * - `extends`: the backlog continues the newest state of the backups.
  * - `unknown`: the state before the backlog is not restorable, or the comparison is impossible.
  */
@@ -47,7 +48,8 @@ export async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
 }
 
 /**
- * Returns whether the backups already have the revisions of the backlog. If they do, an upload would either duplicate or contradict them.
+ * Returns whether the backups already have the revisions that this host has captured but not uploaded. If so, uploading this host's changes
+ * would either duplicate or contradict the backups.
  */
 export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
   return verdict === 'covered' || verdict === 'contradicts';
@@ -78,8 +80,8 @@ export async function judgeBacklog(backlog: Backlog): Promise<BacklogVerdict> {
 }
 
 /**
- * Returns the timeline and revision after which the backlog begins. Before the first upload no position is recorded, so the `start` event
- * at the beginning of the stream is used.
+ * Returns the timeline and revision up to which the captured changes have been uploaded. If nothing has been uploaded yet, they are taken
+ * from the `start` event at the beginning of the stream.
  */
 async function readPosition(backlog: Backlog): Promise<{ timeline: number; revision: number } | undefined> {
   const recorded = await positions(backlog.bus).get(positionKey(backlog.cluster));

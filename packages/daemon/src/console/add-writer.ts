@@ -4,8 +4,8 @@ import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
 /**
- * How long to wait for the second NATS connection. The connection is usually ready within this time, so the console can show live etcd data
- * as soon as it starts serving.
+ * How long to wait for the NATS connection that carries the web console's requests to live etcd clusters. The connection is usually ready
+ * within this time, so the console can show live etcd data as soon as it starts serving.
  */
 const WAIT_MS = 10_000;
 

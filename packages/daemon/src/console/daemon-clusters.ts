@@ -13,7 +13,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
  * object.
  */
 export interface ClusterAccess {
-  /** Whether the pages may write to a cluster. */
+  /** Returns whether users of the web console may write to a cluster. */
   mayWrite: (cluster: string) => boolean;
   /** Returns the etcd login for writes, if one is configured. A temporary password file lasts until `opened` is disposed. */
   writerAuth: (spec: ClusterSpec, opened: AsyncDisposableStack) => Promise<EtcdAccess['auth']>;

@@ -39,7 +39,10 @@ export async function runGateway(): Promise<never> {
   });
 }
 
-/** Creates the gateway. It is stateless: users, ended sessions and the audit log are in NATS, so any number of replicas may run. */
+/**
+ * Creates the gateway service. It is stateless, because users, revoked sessions and the audit log are kept in NATS. Any number of replicas
+ * may therefore run.
+ */
 function createGatewayService(
   { ops: bus, logger }: ServiceContext,
   settings: GatewaySettings,

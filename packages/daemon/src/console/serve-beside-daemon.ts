@@ -7,7 +7,7 @@ import type { Daemon, NatsAccess } from '../run/start-daemon.ts';
 
 export interface BesideDaemonOptions {
   stateDir: string;
-  /** An external NATS to use instead of the private one. */
+  /** An external NATS server to use instead of the daemon's private nats-server. */
   nats?: NatsAccess | undefined;
   access: ClusterAccess;
   /** The cluster names given to `--write-clusters`. Each must be a cluster that the daemon backs up. */

@@ -23,7 +23,9 @@ export interface ChangeOptions {
   /** Whether an unreachable etcd is an error instead of a warning. */
   check: boolean;
   dryRun: boolean;
-  /** The revision that the spec must still have in NATS. Otherwise the change is refused. */
+  /**
+   * The revision that the cluster's configuration must still have in the NATS KV bucket. If the revision differs, the change is refused.
+   */
   revision?: number;
 }
 
@@ -38,7 +40,7 @@ export interface EditOptions extends ChangeOptions {
 export interface ClusterChange {
   cluster: string;
   action: 'added' | 'edited' | 'removed' | 'unchanged';
-  /** Revision of the spec; absent when nothing was written. */
+  /** The NATS KV revision of the cluster's new configuration. It is absent if nothing was written. */
   revision?: number;
   /** Location of the backups. */
   backups: string;
@@ -135,8 +137,9 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    // An edit normally warns that the fleet file will overwrite it. Skip that warning if the edit changes just `takeOver`. That field lets
-    // a fenced daemon take over once, and is not needed after the failover.
+    // An edit normally warns that the next `apply` of the fleet file will overwrite the edit. Skip that warning if only `takeOver` changes.
+    // That field is a one-time confirmation that the cluster may take over diverged backups, so it is harmless to lose the field
+    // afterwards.
     ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
@@ -167,7 +170,10 @@ function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
   });
 }
 
-/** Stops backing up a cluster, and keeps its existing backups. `confirm` is called with their location, and throws to cancel. */
+/**
+ * Stops backing up a cluster, and keeps its existing backups. `confirm` is called with the location of those backups, and can throw to
+ * cancel the removal.
+ */
 export async function removeCluster(
   bus: Bus,
   name: string,

@@ -4,8 +4,8 @@ import type { Fleet } from './fleet-file.ts';
 type Settings = Fleet['settings'];
 
 /**
- * Returns the names of the settings that have changed in the file, and that need a restart of `up`. Settings that a flag overrides are not
- * listed.
+ * Returns the names of the settings that have changed in the fleet file, and that take effect only after `etcd-ops up` is restarted.
+ * Settings that a flag overrides are not listed.
  */
 export function changedSettings(running: Settings, found: Settings, givenByFlag: readonly string[] = []): string[] {
   const names = new Set([...Object.keys(running), ...Object.keys(found)]);

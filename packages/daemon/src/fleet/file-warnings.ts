@@ -20,7 +20,10 @@ import type { Fleet } from './fleet-file.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
-/** Warns about files in a cluster's spec that this process cannot read or use. In a fleet, these files are on the hosts of the services. */
+/**
+ * Warns about files, such as certificates, that a cluster's configuration names and that this process cannot read or use. In a fleet, these
+ * files have to be on the hosts that run the services, which may not include this host.
+ */
 export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedText[]> {
   const { tls = {}, auth, maintenanceAuth, encryption, store, destinations = [] } = spec;
   return [

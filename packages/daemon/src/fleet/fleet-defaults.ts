@@ -1,8 +1,9 @@
 import { type PresetName, RECOMMENDED } from '@etcd-ops/texts/parse';
 
 /**
- * The defaults for the clusters of a fleet. The scheduler requests a full snapshot as soon as the deltas would make a restore slow, so the
- * daily schedule only limits the age of the newest full snapshot. The scheduler spreads the snapshots of a fleet over time.
+ * The default settings for the clusters of a fleet. A daily full snapshot is enough, because the scheduler requests an extra one as soon as
+ * so many deltas have accumulated that a restore would be slow. The daily schedule only limits the age of the newest full snapshot. The
+ * scheduler staggers the snapshots of the different clusters.
  */
 const FLEET_DEFAULTS: Record<string, unknown> = { version: 1, snapshots: { schedule: '@daily' } };
 

@@ -78,7 +78,7 @@ export function parseClusters(text: string, place: Place): ClusterSpec[] {
 }
 
 interface Place {
-  /** Name of the file in messages. */
+  /** The name by which error messages refer to the file. */
   name: string;
   /** Base folder of relative paths. */
   directory: string;
@@ -206,7 +206,10 @@ class FleetReader {
     return [];
   }
 
-  /** Reports duplicate names. The name selects the repository, and two clusters in one repository would destroy each other's history. */
+  /**
+   * Reports duplicate cluster names. A cluster's name determines where its backups are stored, so two clusters with the same name would
+   * destroy each other's backups.
+   */
   #addDuplicateNames(written: readonly Record<string, unknown>[]): void {
     const names = written.map(({ name }) => name);
     for (const [index, name] of names.entries()) {

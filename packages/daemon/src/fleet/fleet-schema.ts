@@ -9,7 +9,7 @@ const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
 /** Schema of the fleet file that `up` and `apply` read. `clusterSpecSchema` describes each cluster in it. */
 export const fleetFileSchema = z.strictObject({
   version: z.literal(1).default(1),
-  /** The state directory, which contains the private NATS and the spool. */
+  /** The state directory, which contains the data of the private NATS server, and the snapshots that are waiting for upload (the spool). */
   stateDir: pathSchema.exactOptional(),
   /** host:port that serves /livez, /readyz and /metrics. */
   http: z.string().min(3).max(256).exactOptional(),
@@ -18,13 +18,13 @@ export const fleetFileSchema = z.strictObject({
   /** Key files that decrypt backups for this daemon's restores and test restores. */
   identityFiles: z.array(pathSchema).max(64).exactOptional(),
   /**
-   * A program that prints decryption keys, as with `--identity-command`. It cannot be set per cluster, because other users can change a
-   * cluster's configuration, and could then run a program on this host.
+   * A program that prints decryption keys, as with `--identity-command`. This setting is not available per cluster, for security. Other
+   * users can change a cluster's configuration through NATS, and could otherwise use it to run any program on this host.
    */
   identityCommand: z.string().min(1).max(4096).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),
-  /** Serves the metrics of the Go etcd-ops or of gardener's etcd-backup-restore in addition to our own. */
+  /** Also exports the metrics under the names that the Go version of etcd-ops, or gardener's etcd-backup-restore, uses. */
   metricsCompat: z.enum(METRICS_COMPAT).exactOptional(),
   nats: z
     .strictObject({

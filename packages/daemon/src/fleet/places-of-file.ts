@@ -21,7 +21,10 @@ export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefine
   });
 }
 
-/** Returns the default state directory of `etcd-ops up`: `.etcd-ops/up` in the first local store, or else in the working directory. */
+/**
+ * Returns the default state directory of `etcd-ops up`, which is `.etcd-ops/up`. It is in the first backup store that is a local directory.
+ * If there is no such store, it is in the working directory.
+ */
 export function defaultStateDir({ clusters }: Fleet): string {
   const local = clusters.map(({ store }) => store).find(({ provider }) => provider === 'Local');
   const root = local === undefined ? resolve('.') : local.bucket;

@@ -18,7 +18,10 @@ import { readSpecs } from './read-specs.ts';
 import { sharedEndpoints } from './cluster-warnings.ts';
 
 export interface RebuildOptions extends NatsOptions, OpsOptions {
-  /** `--this-store`: back the clusters up to the store that is being read, instead of the store named in their saved specs. */
+  /**
+   * `--this-store`: future backups go to the store from which the clusters' configurations are read, instead of the store that those
+   * configurations name.
+   */
   thisStore: boolean;
   dryRun: boolean;
   /** The number of replicas for new streams. The default is the fleet's current number of replicas. */
@@ -26,14 +29,14 @@ export interface RebuildOptions extends NatsOptions, OpsOptions {
 }
 
 /**
- * The action for one cluster. A cluster that is missing from NATS is added, and a registered cluster is left unchanged. A cluster whose
- * saved spec is unreadable must be added by hand.
+ * What `fleet rebuild` does with one cluster. A cluster that is missing from NATS is added, and a registered cluster is left unchanged. If
+ * the configuration that is saved beside a cluster's backups is unreadable, the user must add that cluster manually.
  */
 export interface RebuildStep {
   cluster: string;
   action: 'add' | 'known' | 'unreadable';
   spec?: ClusterSpec;
-  /** When the spec was saved in the store. */
+  /** When the cluster's configuration was saved in the backup store. */
   specAt?: string;
   warnings: LocalizedText[];
 }

@@ -11,7 +11,7 @@ import { decodeClusterName, EtcdOpsError, fetchAll, isEtcdOpsError, nearestName 
 
 export interface StoredSpec {
   name: string;
-  /** Revision of the spec in NATS, for --revision. */
+  /** The NATS KV revision of the cluster's configuration. Users pass it to `--revision` to detect concurrent edits. */
   revision: number;
   spec: ClusterSpec;
   /** Fields that this version does not know. */

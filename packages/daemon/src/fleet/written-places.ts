@@ -39,7 +39,7 @@ function parseStoreLocation(
 ): Record<string, unknown> {
   const { provider: given, prefix, account: givenAccount, endpoint: givenEndpoint } = settings;
   const known = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(given).trim().toLowerCase());
-  // An invalid provider is reported as a separate mistake.
+  // Do not report an invalid provider here. The schema validation reports it separately.
   if (given !== undefined && known === undefined) return { bucket: written };
   const text = readValue(written, 'word');
   const { provider, bucket, folder, account, endpoint, mistakenFor } = parsePlace(text, known, directory);
@@ -50,8 +50,8 @@ function parseStoreLocation(
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
   }
-  // Earlier versions did not expand a path such as `~/b`, and wrote to a directory that is literally named `~`. If backups exist there,
-  // expanding the path would hide them.
+  // Earlier versions did not expand the `~` in a path such as `~/b`, and wrote to a directory that is literally named `~`. Look for backups
+  // in that directory, because etcd-ops would no longer find them under the expanded path.
   const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
   if (old !== undefined) {
     const { message, remedy } = old;

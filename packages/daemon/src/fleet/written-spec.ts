@@ -39,7 +39,7 @@ export function readWrittenSpec(
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
-  // An invalid location leaves its store without a provider, which must not be reported as a second error.
+  // If a store's location is invalid, no provider can be derived from it. Do not report the missing provider as a second error.
   const providers = places.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
   const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));

@@ -55,7 +55,7 @@ function connect(): CoreV1Api {
   try {
     config.loadFromDefault();
   } catch (error) {
-    // Omit the error's message, because a YAML error quotes the file, which contains credentials.
+    // Omit the error's message, because a YAML syntax error would quote the kubeconfig, which contains credentials.
     const reason = error instanceof Error && 'code' in error ? ` (${String(error.code)})` : '';
     throw noCluster({ en: `The kubeconfig cannot be read${reason}`, zh: `无法读取 kubeconfig${reason}` });
   }
@@ -117,7 +117,7 @@ function statusOf(error: unknown): number | undefined {
 }
 
 function failed(place: string, error: unknown): EtcdOpsError {
-  // Use only the reason, because the client's own message contains the whole response with its headers.
+  // Report only the reason from the response body. The Kubernetes client's own message contains the whole response with its headers.
   const cause = error instanceof ApiException ? new Error(reasonOf(error.body) ?? `HTTP ${error.code}`) : error;
   return new EtcdOpsError('NATS_SECRETS_FAILED', {
     message: `Cannot read or create the ${place}`,

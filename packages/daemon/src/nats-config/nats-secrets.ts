@@ -25,7 +25,7 @@ export interface NatsSecrets {
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 
-/** Keeps the NATS secrets in one folder per owner, so that each can be mounted as its own volume. */
+/** Keeps the secret of each NATS user in a separate folder, so that each folder can be mounted as its own volume. */
 export function secretsInFolder(directory: string): NatsSecrets {
   const placeOf = (owner: string): string => join(directory, owner);
   return {

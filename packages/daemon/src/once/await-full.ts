@@ -3,7 +3,10 @@ import { OUTAGE_MS_MAX, type Attempt, type ClusterSpec, type Failure, type LastD
 import { EtcdOpsError, isRecovery, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
 
 const POLL_MS = 50;
-/** The pause between two status checks grows by this share of the elapsed time, because each check costs CPU time here and in NATS. */
+/**
+ * The pause between two status checks grows by this fraction of the time spent waiting so far. Long snapshots are thus polled less often,
+ * which saves CPU time in this process and in NATS.
+ */
 const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
@@ -63,8 +66,8 @@ export async function awaitFull(
     if (done !== undefined && done.taskId !== before?.taskId) {
       if (done.ok && reaches(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
-      // Keep waiting after this failure. The watcher also detects the diverged history, begins a new timeline, and requests a full snapshot
-      // for the new timeline.
+      // Keep waiting if the snapshot failed because etcd's history has diverged from the backups. The watcher detects the divergence too.
+      // It then begins a new backup history (timeline), and requests a full snapshot for that history.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this function requests the snapshot itself, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);
@@ -92,9 +95,9 @@ export async function awaitFull(
 }
 
 /**
- * Returns whether the error can only come from a routine snapshot, which the services request themselves. In that case, the snapshot that
- * the user requested may still succeed. Two errors affect only routine snapshots: a missing repository, and a lack of disk space. (A
- * snapshot for a recovery is allowed to use more of the disk.)
+ * Returns whether the error can only come from a snapshot that the services requested by themselves. The snapshot that the user requested
+ * may then still succeed. There are two such errors: a missing repository, and a lack of disk space. A lack of disk space qualifies because
+ * a snapshot for a recovery is allowed to use more of the disk.
  */
 function sparesRequest({ code, facts }: EtcdOpsError): boolean {
   return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');

@@ -36,13 +36,14 @@ export async function backupFirst(
   const { auth: __, maintenanceAuth: ___, ...withoutUser } = given;
   const cluster: ClusterSpec = {
     ...(isWithoutUser ? withoutUser : given),
-    // Only the caller can allow a stale snapshot. `allowStale` in the configuration is ignored.
+    // Only the caller can allow a stale snapshot, which is a snapshot from a member without quorum. The configured `allowStale` is ignored.
     snapshots: isStale ? { ...snapshots, allowStale: true } : snapshots,
     ...(isStale && endpoints !== undefined ? { endpoints: [...endpoints] } : {}),
   };
   const { progress } = options;
   try {
-    // The services cannot take a full snapshot of a cluster without a quorum, so a stale snapshot bypasses them.
+    // The background services cannot take a full snapshot of a cluster without quorum, so this process takes such a (stale) snapshot
+    // itself.
     const { stateDir } = options;
     const healthyEndpoints = isStale ? undefined : endpoints;
     if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {
@@ -59,8 +60,8 @@ export async function backupFirst(
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
     } catch (thrown) {
       const error = firstFailure(thrown);
-      // Never fall back to a local directory for a stale snapshot. A cluster without a quorum is later restored from the repository, so its
-      // last state must be there.
+      // If the cluster has no quorum (`isStale`), never fall back to saving the snapshot in a local directory. That cluster will be
+      // restored from the repository, so its last state must be in the repository.
       if (isStale || !isEtcdOpsError(error, 'REPOSITORY_IN_USE')) throw error;
       return await keepLocally(withEndpoints(once, healthyEndpoints), options);
     }
@@ -87,8 +88,8 @@ async function isWrittenByOther({ cluster: { name: cluster, store: place }, sign
 }
 
 /**
- * Saves the safety snapshot in the state directory instead of the repository. This lets a repair proceed while another daemon holds the
- * repository. That daemon may even be backing up the member that needs the repair.
+ * Saves the safety snapshot in the local state directory instead of the backup repository. This lets a repair proceed while another daemon
+ * has the exclusive right to write to the repository. That daemon may even be backing up the member that needs the repair.
  */
 async function keepLocally(once: OnceOptions, { onKeptLocally }: BackupFirstOptions): Promise<TakenFull> {
   const bucket = resolve(once.stateDir, 'safety-backups');

@@ -12,8 +12,8 @@ import { runOnce, type OnceOptions } from './run-once.ts';
  */
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
-  // The uploader also compares the members' hashes, but only for small databases, and only at the endpoints that it was given. So compare
-  // the members here as well.
+  // Compare the hashes of all members here. The uploader's own comparison is not enough, because it covers only small databases, and only
+  // the endpoints that the uploader was given.
   const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (majority === undefined) return await runOnce(options);
   logger.warn(
@@ -24,8 +24,8 @@ export async function runOnceFromMajority(options: OnceOptions): Promise<LastDon
 }
 
 /**
- * Takes one full snapshot from the given endpoints. The snapshot runs in this process with a separate state directory, because a running
- * fleet or daemon might choose any member.
+ * Takes one full snapshot from the given endpoints. A running fleet or daemon cannot be used, because it might choose any member. The
+ * snapshot is therefore taken in this process, with a separate state directory.
  */
 export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<LastDone> {
   const { cluster, signal } = options;

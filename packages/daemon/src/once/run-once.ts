@@ -39,7 +39,10 @@ import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
 
-/** Timeout for marking the writer record as ended. If the store is unreachable, the record expires by itself. */
+/**
+ * Timeout for releasing this process's lease on the backup repository (the writer record). If the store is unreachable, the lease expires
+ * by itself.
+ */
 const LEAVE_TIMEOUT_MS = 3_000;
 
 const POLL_MS = 50;
@@ -61,8 +64,8 @@ export interface OnceOptions {
 /**
  * Implements `snapshot --once`. Takes one full snapshot, and uploads the changes since the last backup as deltas, so that no revision
  * between two runs is lost. If a daemon is using the state directory, the snapshot is requested from that daemon. Otherwise the services
- * start in this process. With `--allow-stale`, the services always start in this process. A running daemon does not have that setting, and
- * its endpoints may lead to the failed members.
+ * start in this process. With `--allow-stale`, the services always start in this process, because a running daemon does not have that
+ * option, and its endpoints may point to the failed members.
  * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, or the error with which the snapshot failed.
  */
 export async function runOnce(options: OnceOptions): Promise<LastDone> {
@@ -274,9 +277,9 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
 }
 
 /**
- * Releases the lease on the repository after a one-off backup without deltas. The lease is the writer record that the uploader has stored,
- * and is valid for a few minutes. Normally the watcher releases it, but no watcher runs here. An unreleased lease would block backups from
- * other hosts or containers until it expires.
+ * Releases this process's lease on the backup repository, after a one-off backup without deltas. The lease is a file in the store (the
+ * writer record), which the uploader writes and which is valid for a few minutes. Normally the watcher releases the lease, but no watcher
+ * runs without deltas. An unreleased lease would block backups from other hosts or containers until it expires.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
   const signal = responseTimeout(LEAVE_TIMEOUT_MS);

@@ -8,7 +8,10 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 type Options = Pick<DaemonOptions, 'stateDir' | 'logger'>;
 
 const POLL_MS = 5_000;
-/** How often a fenced daemon checks whether it may write again. Each check lists the repository, so checks are rarer than polls. */
+/**
+ * How often a daemon that is barred from writing to its repository (fenced) checks whether it may write again. The interval is long,
+ * because each check has to list the repository.
+ */
 const REVIEW_PERIOD_MS = 30_000;
 
 /**
@@ -56,8 +59,8 @@ export async function attendFences(
 }
 
 /**
- * Starts the services that back up a fenced cluster separately. They send no notifications, make no copies, and do not defragment or
- * compact etcd.
+ * Starts the services that back up a cluster to a separate directory, while this daemon is barred from writing to the usual repository.
+ * These services send no notifications, make no copies, and do not defragment or compact etcd.
  */
 async function startApart(spec: ClusterSpec, timeline: number, { stateDir, logger }: Options): Promise<Daemon> {
   const { destinations: _destinations, defrag: _defrag, compaction: _compaction, ...kept } = spec;

@@ -28,7 +28,10 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { DiskObserver } from './disk-observer.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
-  /** The single cluster of `etcd-ops snapshot`. Other daemons may share its repository. */
+  /**
+   * The cluster, if the daemon was started with `etcd-ops snapshot` and so has only one. Other daemons may back it up to the same
+   * repository.
+   */
   cluster?: ClusterSpec;
   isStandby?: boolean;
   /** Supplies the flags for the commands that alerts suggest, so that those commands reach the right cluster. */
@@ -42,8 +45,8 @@ const STORE_WAIT_MS = 3_000;
 /** Timeout for querying NATS while the disk is full, because NATS may hang in that state. */
 const FULL_DISK_WAIT_MS = 3_000;
 /**
- * How often the members of clusters without deltas are polled. The interval grows if needed, so that at most two clusters are polled per
- * second.
+ * How often this monitor polls the etcd members of a cluster for which deltas are turned off. With many such clusters, the interval grows,
+ * so that at most two clusters are polled per second.
  */
 const MEMBER_POLL_MS = { min: 10_000, each: 500 };
 
@@ -52,7 +55,10 @@ const MEMBER_POLL_MS = { min: 10_000, each: 500 };
  * the private NATS is down. With an external NATS, this class sends no alerts, because the scheduler service sends them, as in a fleet.
  */
 export class DaemonMonitor implements AsyncDisposable {
-  /** The cached writer records and the fence files, which the standby election uses too. Undefined without a `cluster`. */
+  /**
+   * Cached readers of the files that say which daemon is active (writer records), and which daemon is barred from writing (fence files).
+   * The election of the active daemon shares them. Undefined without a `cluster`.
+   */
   readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
   readonly #ofHost: HostProblems | undefined;
@@ -120,8 +126,8 @@ export class DaemonMonitor implements AsyncDisposable {
   }
 
   /**
-   * Serves the metrics for problems, health checks and the latest backups. The scheduler normally serves them, so this applies only while
-   * no scheduler is running.
+   * Serves the metrics for problems, health checks and the latest backups while no scheduler is running. Normally the scheduler serves
+   * these metrics.
    */
   addTo(metrics: Metrics): void {
     const [{ cluster }, writers] = [this.#options, this.shared?.writers];
@@ -165,7 +171,7 @@ export class DaemonMonitor implements AsyncDisposable {
     await this.#running;
     await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
-      // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The exit must come within systemd's limit for a stop.
+      // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The daemon must exit before systemd's stop timeout.
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
       await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
     }

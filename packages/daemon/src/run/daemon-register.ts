@@ -71,7 +71,7 @@ export function registerDaemon(
     place: placeOfPids(),
     standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
-  // If another daemon is using this state directory, this daemon is about to fail, and must not replace the other daemon's record.
+  // Do not replace the record of another daemon that is using this state directory. In that case, this daemon is about to fail anyway.
   const holder = readEntry(join(stateDir, RECORD));
   if (holder === undefined || holder.pid === pid || !isRunning(holder)) {
     write(stateDir, RECORD, { ...entry, clusters: daemon.clusters, config: daemon.config });
@@ -79,7 +79,7 @@ export function registerDaemon(
   const directory = registerDirectory(environment);
   if (directory === undefined) return;
   for (const old of entriesIn(directory)) {
-    // Keep the entry of a process that is not visible from here, because it may be running on another host.
+    // Keep an old entry if its process belongs to another host or PID namespace, because that process may still be running.
     const isOver = old.place === entry.place && !isRunning(old);
     if (isOver && !isLastOfDirectory(old)) attempt(() => rmSync(join(directory, `${old.pid}.json`)));
   }

@@ -71,7 +71,8 @@ export class DiskObserver {
   async #pollMembers(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#membersDueMs) return;
     this.#membersDueMs = Infinity;
-    // An error, such as an unreadable certificate, is reported by other checks. Here it only makes the state of the disks unknown.
+    // If the members' disks cannot be checked, treat their state as unknown. Other checks report the cause, such as an unreadable
+    // certificate.
     const judged = await this.#judgeMembers(cluster, disk, signal).catch(() => undefined);
     this.#ofMembers = judged;
     const isWell = judged?.isKnown === true && judged.problems.length === 0;

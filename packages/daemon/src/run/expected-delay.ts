@@ -4,11 +4,11 @@ import type { Observation } from '@etcd-ops/scheduler';
 import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Returns a function that marks problems as expected while the daemon waits for permission to write (`WriterWait`). After a long power
- * failure, the backups are already overdue at startup, and would otherwise trigger an alert during that wait.
+ * Returns a function that marks problems as expected while the daemon is waiting until it may write to the repository (`WriterWait`). After
+ * a long power failure, the backups are already overdue at startup, and would otherwise trigger an alert during that wait.
  *
- * Each failure of the store restarts the wait, so the wait may never end. The marking therefore stops after `UNSTORED_MS`, the usual
- * tolerance for late uploads.
+ * Each failed request to the store restarts the wait, so the wait may never end. Problems are therefore marked for at most `UNSTORED_MS`,
+ * which is how late an upload may normally be before it is reported.
  */
 export function markingExpectedDelay(
   uploadHold: ServiceContext['uploadHold'],
@@ -24,7 +24,8 @@ export function markingExpectedDelay(
       const needsUpload = ruleOf(problem).group === 'storing' || ['copy-late', 'full-old'].includes(problem.id);
       return needsUpload ? { ...finding, isExpected: true } : finding;
     });
-    // No task runs during the wait, so it is unknown whether an earlier task failure has been resolved.
+    // No task runs while the daemon waits for permission to write. It is therefore unknown whether an earlier task failure has been
+    // resolved.
     const wouldShow: Observation['wouldShow'] = (alert) =>
       !['backup-fails', 'task-fails'].includes(alert.id) && observation.wouldShow(alert);
     return { ...observation, findings, wouldShow };

@@ -3,14 +3,16 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '@etcd-ops/core';
 
 const FILE = 'fast-clock.json';
-/** The smallest clock error that is recorded. A smaller error cannot make a writer record appear expired. */
+/**
+ * The smallest clock error that is recorded. With a smaller error, the active daemon's lease (writer record) cannot wrongly appear expired.
+ */
 const AHEAD_MS_MIN = 60_000;
 /** The maximum age of a recorded clock error. A running standby records the error again at each poll, so an older value is outdated. */
 const AGE_MS_MAX = 60_000;
 
 /**
- * Records how far this host's clock is ahead of the store's clock. `status` reads this value, because only a long-running standby can
- * measure the difference.
+ * Records in the state directory how far this host's clock is ahead of the backup store's clock. `status` reads the value from there. It
+ * cannot measure the difference itself, because that takes a long-running standby daemon.
  */
 export async function noteFastClock(stateDir: string, aheadMs: number, atMs = Date.now()): Promise<void> {
   if (aheadMs < AHEAD_MS_MIN) return;

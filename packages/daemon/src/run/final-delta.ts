@@ -15,10 +15,10 @@ interface FinalDeltaOptions {
 }
 
 /**
- * Creates a service that uploads all captured events of each cluster as a last delta on shutdown. In the start order, this service comes
- * between the uploader and the watcher. Services stop in reverse order, so during the last upload the watcher has stopped and the uploader
- * is still running. If the upload fails, nothing is lost: the events stay in the stream and become a delta when the daemon starts again.
- * Until then, an `UnflushedMark` lets a restore detect that these events are not uploaded.
+ * Creates a service that uploads all captured events of each cluster as a last delta on shutdown. This service is started after the
+ * uploader and before the watcher. Services stop in reverse order, so during the last upload the watcher has stopped and the uploader is
+ * still running. If the upload fails, nothing is lost: the events stay in the stream and become a delta when the daemon starts again. Until
+ * then, a marker (`UnflushedMark`) lets a restore detect that some changes are not uploaded.
  */
 export function createFinalDelta(options: FinalDeltaOptions): Service {
   const { clusters } = options;

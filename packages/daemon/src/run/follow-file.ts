@@ -16,7 +16,7 @@ interface Followed {
   needRestart: (found: Fleet['settings']) => string[];
 }
 
-/** Applies the clusters in the fleet file whenever the file changes. An invalid file is reported, and changes nothing. */
+/** Registers the clusters of the fleet file again whenever the file changes. An invalid file is reported, and changes nothing. */
 export function followFile(path: string, followed: Followed): Disposable {
   let applying: Promise<void> = Promise.resolve();
   const again = (cause: string): void => {

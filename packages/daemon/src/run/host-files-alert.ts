@@ -35,7 +35,10 @@ export class HostFilesAlert {
     return this.#isRaised;
   }
 
-  /** Adds the gauge to a metrics registry. A daemon creates a new registry after each restart, and while it is a standby. */
+  /**
+   * Adds the gauge for failed backups of host files to a metrics registry. This is needed repeatedly, because a daemon creates a new
+   * registry after each restart, and another while it is a standby.
+   */
   readonly addTo = (metrics: Metrics): void => {
     const { failing } = createHostFilesMetrics(metrics);
     metrics.onScrape(() => Promise.resolve(failing.set({ cluster: this.#cluster }, this.#isRaised ? 1 : 0)));

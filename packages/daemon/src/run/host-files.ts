@@ -57,7 +57,7 @@ export interface StoredHostFiles {
 
 export interface HostFilesContext {
   cluster: ClusterSpec;
-  /** Private keys of the services in this process. */
+  /** The private keys with which the services in this process decrypt backups. */
   identities: Identities | undefined;
   logger: Logger;
   fenceFiles?: FenceFiles;
@@ -190,8 +190,8 @@ export class HostFilesBackup {
     const { clusterId } = decodeManifest(await store.get(manifestKey(fullKey)));
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal: this.#stopping.signal });
     if (etcd.clusterId.toString(16) !== clusterId) return false;
-    // A cloned host can reach this code before it is fenced, so compare this host's etcd with the backups. The comparison fails if etcd has
-    // no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
+    // Compare this host's etcd with the backups, because this host may be a clone that has not been detected and blocked (fenced) yet. The
+    // comparison fails if etcd has no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
     const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
     return end?.rows !== 'other';
   }
@@ -206,8 +206,9 @@ export class HostFilesBackup {
 }
 
 /**
- * Reads the encryption recipients for the host files. The host files give access to the whole control plane, so the restorer service must
- * not be able to decrypt them. They are therefore not encrypted to the recipients of the etcd backups, whose private keys that service has.
+ * Reads the public keys (recipients) for which the host files are encrypted. These must differ from the recipients of the etcd backups. The
+ * restore service has the private keys for the etcd backups, and must not be able to decrypt the host files, which give access to the whole
+ * control plane.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(

@@ -31,7 +31,10 @@ export async function readFenceProblems(files: FenceFiles): Promise<HealthProble
   return [{ id: 'not-captured', since: String(refusal.facts['at']), facts: { failure } }];
 }
 
-/** Returns a problem if a standby cannot read its host files. Errors of the store and of etcd are reported by the active daemon. */
+/**
+ * Returns a problem if a standby daemon cannot read the files that it should back up from its host, such as certificates. Errors of the
+ * store and of etcd are left to the active daemon to report.
+ */
 export async function readHostFilesProblems(stateDir: string | undefined): Promise<HealthProblem[]> {
   const failures = stateDir === undefined ? [] : await readHostFilesFailures(stateDir);
   return failures
@@ -66,7 +69,10 @@ export class HostProblems {
     };
   }
 
-  /** Adds this host's problems to an observation. A fenced host reports nothing else, because its etcd may be a clone. */
+  /**
+   * Adds this host's problems to the result of a health check. If the host is barred from writing backups (fenced), only these problems are
+   * reported, because its etcd may be a clone of the real cluster.
+   */
   async addTo(observe: () => Promise<Observation>, { isStandby }: { isStandby: boolean }): Promise<Observation> {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);
@@ -82,8 +88,8 @@ export class HostProblems {
       recovery,
     )
       .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // Every host has a record of an unfinished recovery, so a standby leaves it to the active daemon to report that recovery. The standby
-      // mentions the recovery only as part of an outage.
+      // A standby does not report an unfinished recovery. Every host has a record of that recovery, so the active daemon already reports
+      // it. The standby mentions the recovery only when it reports an outage.
       .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,
@@ -93,8 +99,8 @@ export class HostProblems {
   }
 
   /**
-   * Checks that this host encrypts to exactly the recipients recorded in the repository. While the store is unreachable, the last result is
-   * kept.
+   * Checks that this host encrypts backups for exactly the public keys (recipients) that are recorded in the repository. While the store is
+   * unreachable, the result of the previous check is returned.
    */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;

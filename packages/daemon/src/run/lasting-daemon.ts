@@ -39,11 +39,12 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
         );
       } catch (error) {
         if (!daemon.hasLostServer) throw error;
-        // Do not restart if the loss was detected during shutdown.
+        // Do not restart the daemon if it was already shutting down when it lost its NATS server or state directory.
         if (isStopping) return;
         failures =
           isEtcdOpsError(error, 'BUS_FAILED') && monotonicMs() - startedMs < UNUSABLE.withinMs ? failures + 1 : 0;
-        // Set the NATS data aside only once. If the server still fails with an empty data directory, the cause is elsewhere.
+        // Move the NATS data directory aside only once, so that the server can start with an empty one. If the server still fails after
+        // that, its data is not the cause.
         if (failures === UNUSABLE.failures) keepsFailing = error;
         options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting');
       }

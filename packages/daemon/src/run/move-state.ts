@@ -25,8 +25,8 @@ const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
 
 /**
  * Moves a previous state directory to `stateDir`, if `init` has requested the move with a `MOVE_NOTE` file. The daemon moves the files
- * itself at startup, because nothing is writing to them then, and so that its user owns the copies. Returns the directory to use. If
- * another daemon is still running in the previous directory, that directory is returned.
+ * itself at startup, for two reasons: nothing is writing to them at that time, and the copies then belong to the daemon's OS user. Returns
+ * the directory to use. If another daemon is still running in the previous directory, that directory is returned.
  * @throws EtcdOpsError DISK_FAILED, STATE_DIR_LOCKED. The next call continues the move.
  */
 export async function finishStateMove(stateDir: string, store: StoreSpec): Promise<string> {
@@ -34,7 +34,7 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
   if (isInStore(stateDir, store)) return stateDir;
   const source = readNote(stateDir, MOVE_NOTE) ?? readNote(stateDir, COPIED_NOTE);
   if (source === undefined) return stateDir;
-  // Check the registered daemons too, because a standby does not lock its state directory.
+  // Also look for the old directory in the list of running daemons. The directory's lock is not enough, because a standby does not take it.
   if (registeredDaemons(processEnvironment()).some((daemon) => daemon.stateDir === source)) return source;
   try {
     await using locks = new AsyncDisposableStack();

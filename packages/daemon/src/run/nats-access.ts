@@ -15,7 +15,8 @@ export interface NatsOptions {
 }
 
 /**
- * Returns the connection settings of an external NATS, or undefined if none is specified and the private NATS is used.
+ * Returns the connection settings of an external NATS server. Returns undefined if none is configured, in which case the daemon starts its
+ * own nats-server.
  * @throws EtcdOpsError CONFIG_INVALID.
  */
 export function natsAccess(options: NatsOptions): NatsAccess | undefined {

@@ -35,8 +35,8 @@ interface Options {
 }
 
 /**
- * The free disk space that NATS needs. nats-server frees a stream's files in blocks of up to 8 MB, and a drained stream keeps its last
- * block.
+ * The minimum free disk space for NATS. nats-server frees a stream's files in blocks of up to 8 MB, and keeps the last block even after all
+ * messages have been uploaded and purged.
  */
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;
 const PROBE_BYTES = 1024 * 1024;
@@ -56,8 +56,8 @@ export function openPrivateBus(options: Options): Promise<PrivateBus> {
 }
 
 /**
- * Calls `open`, and retries with an empty store if the existing store is unusable. `open` must start the private server, and stop it again
- * on failure.
+ * Calls `open`. If the data directory of the private NATS server is unusable, `open` is called again with an empty one. `open` must start
+ * that server, and must stop it again on failure.
  */
 export async function onUsableStore<Result>(options: Options, open: () => Promise<Result>): Promise<Result> {
   const { stateDir, logger } = options;

@@ -46,8 +46,9 @@ export async function setAsideEvents(stateDir: string, cluster: string): Promise
 }
 
 /**
- * Reports data that was set aside as a problem, for one day or until the user deletes the data. If both an event stream and a whole data
- * directory were set aside, the event stream is reported.
+ * Reports a problem if the daemon has moved NATS data that it cannot use to a separate directory ("set it aside"). The problem is reported
+ * for one day, or until the user deletes the data. If both an event stream and a whole data directory were set aside, the event stream is
+ * reported.
  */
 export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const store = privateStorePath(stateDir);

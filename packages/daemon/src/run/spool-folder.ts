@@ -10,8 +10,8 @@ import type { Logger } from '@etcd-ops/service-kit';
 const OF_IMAGE = '/spool';
 
 /**
- * Returns the spool directory of a daemon or a single backup. An unusable ETCD_OPS_SPOOL_DIR causes only a warning, because versions up to
- * 0.8 ignored this environment variable.
+ * Returns the spool directory, where a daemon or a one-off backup keeps snapshots until they are uploaded. An unusable ETCD_OPS_SPOOL_DIR
+ * causes a warning instead of an error. Versions up to 0.8 ignored this environment variable, so an error could break existing setups.
  */
 export async function chooseSpoolFolder(
   stateDir: string,

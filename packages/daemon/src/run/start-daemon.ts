@@ -43,7 +43,10 @@ const DRAIN_TIMEOUT_MS = 30_000;
 /** How long a shutdown waits for the stores. This is enough for the last delta, and leaves the services time to stop. */
 const STORE_WAIT_MS = 20_000;
 const REVIEW_TIMEOUT_MS = 30_000;
-/** Timeout for comparing the backlog with the backups at startup. It is short, because capture starts only afterwards. */
+/**
+ * At startup, the daemon compares its changes that are not uploaded yet with the backups. The timeout for this comparison is short, because
+ * capturing new changes starts only afterwards.
+ */
 const BACKLOG_TIMEOUT_MS = 5_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
@@ -63,13 +66,13 @@ export interface DaemonOptions {
   clusters: readonly ClusterSpec[];
   /** The clusters without an explicit `eventBytesMax`. They may get less than the default if JetStream is short of storage. */
   unsized?: readonly string[];
-  /** Default: all. */
+  /** Which services to start. The default is `all`. */
   services?: ServiceSet;
   /** Restores requested over NATS write only below these directories. */
   restoreRoots: readonly string[];
   /** Files with age identities (private keys) that decrypt backups for restores, test restores and merges. */
   identityFiles?: readonly string[] | undefined;
-  /** A program that prints further identities. */
+  /** A program that prints further private keys for decrypting backups. */
   identityCommand?: string | undefined;
   /**
    * `proofEtcd` and the option after it control what a scheduled test restore does with the restored database. Each is passed to the
@@ -80,7 +83,7 @@ export interface DaemonOptions {
   /** Receivers of notifications about failures. */
   notifications?: Notifications | undefined;
   monitoring?: Monitoring | undefined;
-  /** The tool whose metric names are served in addition to our own. */
+  /** Another backup tool, under whose metric names the metrics are exported in addition to their usual names. */
   metricsCompat?: MetricsCompat | undefined;
   /** Adds process-wide metrics that do not belong to a service. */
   addMetrics?: ((metrics: Metrics) => void) | undefined;
@@ -89,7 +92,7 @@ export interface DaemonOptions {
   http: { host: string; port: number };
   /** An external NATS to use instead of the private one. */
   nats?: NatsAccess | undefined;
-  /** True if the standby election has started this daemon. */
+  /** True if this daemon runs with --standby, and is starting because it was elected as the active daemon. */
   isElected?: boolean;
   uploadHold?: ServiceContext['uploadHold'];
   /**
@@ -117,9 +120,12 @@ export interface Daemon extends AsyncDisposable {
   readonly isWatching: boolean;
   /** Whether the services stopped because the private NATS server or its files are gone. */
   readonly hasLostServer: boolean;
-  /** Whether the services stopped because the state directory is older than a repository. The next start fixes that. */
+  /**
+   * Whether the services stopped because the state directory is older than the backups, for example after a disk rollback. Starting the
+   * daemon again fixes that.
+   */
   readonly isOutdated?: boolean;
-  /** Drains the services in reverse order, then stops the private server. */
+  /** Stops the services gracefully, in the reverse of their start order, and then stops the private NATS server. */
   stop(): Promise<void>;
 }
 
@@ -145,8 +151,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  // Check now whether a fenced host may write again. A one-off backup has no later check, and a daemon that started while fenced would fail
-  // its first tasks.
+  // If this host is barred from writing backups (fenced), check now whether it may write again. A one-off backup never repeats this check.
+  // A daemon does repeat it, but its first tasks would fail in the meantime.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await discardBacklogs(bus, options);
@@ -176,8 +182,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
-    // Give each service a budget of 40 % of the memory limit. The watcher, the uploader and the restorer share this process, and together
-    // they plan to use nearly two such budgets.
+    // Give each service a memory budget of 40 % of the process's limit. The watcher, the uploader and the restorer share this process.
+    // Their planned memory use adds up to nearly two such budgets, which still fits within the limit.
     memoryShare: 0.4,
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
@@ -192,8 +198,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stopping.abort();
   };
   const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
-  // Check for cloned hosts only with a private NATS. With an external NATS, several processes share one writer id by design, and would look
-  // like clones.
+  // Check for cloned hosts only if the daemon has a private NATS server. A clone is detected by two processes using the same daemon ID
+  // (writer ID). All processes on an external NATS share one ID by design, so they would look like clones.
   const fenced =
     server === undefined
       ? context
@@ -300,8 +306,8 @@ async function createServices(
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
-  // Choose how a diverged etcd is fenced. A fence file works only with a private NATS and --standby, because only the standby election
-  // creates that file for a diverged etcd. All other daemons use a fence record in the repository.
+  // Choose how the daemon is barred from writing backups (fenced) if its etcd has diverged from them. One way is a fence file, which only
+  // the standby election creates, so it needs a private NATS and --standby. All other daemons use a fence record in the repository.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];

@@ -24,8 +24,8 @@ export function stateDirectory(
       ? join(resolve(options.bucket), '.etcd-ops', cluster)
       : (readNote(saved, MOVE_NOTE) ?? saved);
   }
-  // A remote store has no local directory, so use the working directory. The bucket name was validated earlier, so it cannot point to
-  // another path.
+  // For a remote store, put the state directory under the working directory. The bucket name is safe to use in the path, because it was
+  // validated earlier.
   return join(resolve(workingDirectory, '.etcd-ops'), encodeClusterName(options.bucket), cluster);
 }
 

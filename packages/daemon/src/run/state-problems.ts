@@ -8,11 +8,14 @@ import { z } from 'zod';
 import { readSetAsideProblems } from './set-aside.ts';
 
 const DROP_FILE = 'last-drop.json';
-/** How long a dropped backlog is reported, which is long enough to send the alert. Changes that stay lost are then reported as a gap. */
+/**
+ * How long `status` and alerts report that captured changes were dropped before their upload. This is long enough to send the alert.
+ * Changes that cannot be captured again are afterwards reported as a gap in the backups.
+ */
 const DROP_REPORT_MS = 600_000;
 const dropSchema = z.object({ bytes: z.number(), atMs: z.number() });
 
-/** Records that a backlog was dropped. Write errors are ignored, because the drop is also logged. */
+/** Records that captured changes were dropped before their upload. Write errors are ignored, because the drop is also logged. */
 export async function noteDrop(stateDir: string, drop: z.infer<typeof dropSchema>): Promise<void> {
   await writeFileAtomic(join(stateDir, DROP_FILE), Buffer.from(JSON.stringify(drop))).catch(() => undefined);
 }

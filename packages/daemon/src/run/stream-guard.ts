@@ -26,14 +26,14 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { noteDrop } from './state-problems.ts';
 
-/** The event streams of all clusters together may use this much of the reserved disk space. */
+/** Even when only the reserved disk space is left, the event streams of all clusters together may use this many bytes. */
 const SHORT_BYTES = 8 * 1024 * 1024;
 /**
  * The additional free disk space that is required before a paused capture resumes. The margin prevents frequent restarts of the watch.
  * Restarts are costly, because etcd has to resend the missed changes each time.
  */
 const RESUME_BYTES = 16 * 1024 * 1024;
-/** The reserved disk space, if etcd is known not to use this disk. It replaces the default reservation. */
+/** How much disk space is kept free if etcd is known not to use this disk. This replaces the default reserved disk space. */
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
 /**
  * Below this much free disk space, capture pauses even if the event stream is small. The value is more than one WAL file of etcd. With less
@@ -41,13 +41,16 @@ const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
  */
 const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 /**
- * Replaces `FLOOR_BYTES` on a disk that etcd does not use. Capture must still pause before the disk is full, because a failed write stops
- * the stream until NATS is restarted.
+ * Capture pauses below this much free space on a disk that etcd does not use. (`FLOOR_BYTES` applies to other disks.) Capture must pause
+ * before even this disk is full, because a failed write stops the event stream until NATS is restarted.
  */
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/** The maximum time to wait for a backlog to be uploaded, before the backlog may be dropped. The usual wait is two delta periods. */
+/**
+ * The maximum time to wait for captured changes to be uploaded, before they may be dropped to free disk space. The usual wait is twice the
+ * interval between deltas.
+ */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;
@@ -126,7 +129,7 @@ export class StreamGuard {
     logger.warn({ error }, 'Could not check or drop the changes that wait on this disk');
   }
 
-  /** Drops the backlog of one cluster after another, for as long as etcd needs the disk space. */
+  /** Drops the changes that are not uploaded yet, one cluster after another, for as long as etcd needs the disk space. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
@@ -146,7 +149,7 @@ export class StreamGuard {
     }
   }
 
-  /** Returns a cluster's backlog, if it is safe to drop. */
+  /** Returns a cluster's backlog (its captured changes that are not uploaded yet), provided that it is safe to drop. */
   async #findBacklog(spec: ClusterSpec, signal: AbortSignal): Promise<Backlog[]> {
     const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);
@@ -160,7 +163,10 @@ export class StreamGuard {
     return [{ cluster: spec.name, bytes: facts.bytes, sequence: last.sequence }];
   }
 
-  /** Returns whether a stream counts as short. A fully uploaded stream still keeps its last message, however large it is. */
+  /**
+   * Returns whether an event stream is small enough for capture to continue on a nearly full disk. The check allows for the last message,
+   * however large it is, because even a fully uploaded stream keeps that message.
+   */
   #isShort({ bytes, messages }: { bytes: number; messages: number }): boolean {
     return messages <= 1 || bytes < SHORT_BYTES / this.#context.clusters.size;
   }

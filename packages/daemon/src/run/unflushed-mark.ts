@@ -4,8 +4,9 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * An empty file in the state directory, which shows that a cluster may have a backlog in that directory. The file is created at startup and
- * removed after the last upload, so it remains after a crash, or after a shutdown on a full disk. No method throws.
+ * An empty marker file in the state directory. It shows that the directory may contain captured changes that are not uploaded. The file is
+ * created at startup and removed after the last upload. It therefore remains after a crash, or after a shutdown on a full disk. No method
+ * of this class throws.
  */
 export class UnflushedMark {
   readonly #path: string;

@@ -17,8 +17,9 @@ import { watcherSettings } from '@etcd-ops/watcher';
 import { findDiskLack } from './find-lack.ts';
 
 /**
- * The timing of the standby record, in multiples of the active daemon's renewal interval (one minute by default). The record is renewed
- * every 3 intervals and expires after 10. The difference leaves time for a reboot.
+ * The timing of the record with which a standby announces itself in the repository. The unit is the interval at which the active daemon
+ * renews its lease, one minute by default. The standby's record is renewed every 3 intervals and expires after 10. The difference leaves
+ * time for a reboot.
  */
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 
@@ -72,8 +73,8 @@ export async function announceStandby(
 }
 
 /**
- * Returns the ID of this host's etcd member, or `alone` for a single-member etcd on loopback. Such an etcd runs on only one host, so a
- * standby for it can only be a clone, and must not write to the store.
+ * Returns the ID of this host's etcd member, or `alone` for a single-member etcd on a loopback address. A standby for a single-member etcd
+ * on loopback can only be running on a cloned host, and must not write to the store.
  */
 async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
   using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));

@@ -12,18 +12,15 @@ export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 
   stateDir: string;
   logger: Logger;
   /**
-   * Whether the daemon uses an external NATS. That setup has no fencing, so the daemon neither captures nor uploads until it becomes
-   * active.
+   * Whether the daemon uses an external NATS server. In that setup, nothing blocks the uploads of a second daemon (there is no fencing).
+   * The daemon therefore neither captures nor uploads until it becomes the active daemon.
    */
   hasExternalNats?: boolean;
   /** Whether this process has already been active, and handed over to a standby because it could not capture changes. */
   hasYielded: boolean;
 }
 
-/**
- * Collects the `Situation` from which the role of a daemon is decided, while that daemon is not active. It also reports each change of the
- * situation.
- */
+/** Collects the facts (the `Situation`) that decide whether a standby daemon becomes active. It also reports each change of those facts. */
 export class Candidate {
   health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon', isStarting: true };
   readonly backlog: Backlog | undefined;
@@ -42,7 +39,7 @@ export class Candidate {
     this.backlog = new Backlog(options);
   }
 
-  /** The error that keeps the daemon from checking in the store whether this host was the most recently active one. */
+  /** If set, this error keeps the daemon from reading in the store whether this host ran the most recent active daemon. */
   get doubt(): EtcdOpsError | undefined {
     return this.#lastWriter?.doubt;
   }

@@ -22,9 +22,9 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
   start: (options: Pick<DaemonOptions, 'isElected' | 'uploadHold'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
-  /** Called before each wait. The returned signal ends that wait. */
+  /** Called each time the daemon begins to wait as a standby. Aborting the returned signal ends the wait. */
   cancelOnSignal: () => { signal: AbortSignal } & Disposable;
-  /** Default: 10 s. */
+  /** How often the daemon checks whether to change its role. The default is 10 s. */
   pollPeriodMs?: number;
 }
 
@@ -32,13 +32,16 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
 type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
-/** A daemon whose uploads are paused polls this many times more often, so that it can resume before a standby takes over. */
+/**
+ * While a daemon's uploads are paused, its poll interval is divided by this number. The daemon can then resume uploading before a standby
+ * takes over.
+ */
 const HOLDING_POLLS = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
 /**
- * Runs the leader election among the daemons of one cluster. It polls the situation, and switches between the roles that daemon-roles.ts
- * defines. Returns when a signal arrives, or when the daemon stops by itself.
+ * Runs the leader election among the backup daemons of one cluster. It polls the state of etcd and of the other daemons, and switches
+ * between the roles that daemon-roles.ts defines. Returns when the process receives a stop signal, or when the daemon stops by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
   for (let hasYielded = false; ;) {
@@ -78,7 +81,10 @@ async function waitForTurn(
   return cancel.signal.aborted ? undefined : { role, candidate };
 }
 
-/** Stays in the roles `standby` and `draining`, which need no running services. Returns the next role, which does need them. */
+/**
+ * Waits in the roles that need no running services: `standby`, and `draining` (uploading leftover changes). Returns the next role, which
+ * does need the services.
+ */
 async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   const { cluster, http, logger, pollPeriodMs, clock, signal } = term;
   const { backlog } = candidate;
@@ -119,7 +125,10 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   return role;
 }
 
-/** Runs the services for the roles `capturing` and `active`. Returns undefined unless the daemon stopped in order to become a standby. */
+/**
+ * Runs the backup services, in the role `active` or `capturing` (capturing changes without uploading them). Returns a result only if the
+ * daemon stopped in order to become a standby.
+ */
 async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];

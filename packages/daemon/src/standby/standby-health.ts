@@ -22,7 +22,8 @@ import type { WriterPoll } from '@etcd-ops/writer';
 import { assess } from './standby-observer.ts';
 
 /**
- * How long a result is cached, depending on whether it is healthy (`well`). Both times are long, because each evaluation lists the store.
+ * How long the result of a health evaluation is cached. `well` applies to a healthy result. Both times are long, because each evaluation
+ * has to list the backup store.
  */
 const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
@@ -79,7 +80,8 @@ export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): 
     assess(spec, new QuotaCache()),
   ]);
   const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
-  // Expire the cached listing, because a repair may restore objects anywhere in the chain.
+  // If the backups are damaged or incomplete, expire the cached listing of the store. A repair may put back files at any position in the
+  // sequence of backups.
   if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
   const compared = await compareChain(spec, members, backups);
   return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };

@@ -13,11 +13,17 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/scheduler';
 import type { WriterPoll } from '@etcd-ops/writer';
 
-/** The interval at which the writer records are read. A clean stop of the active daemon is noticed within this time. */
+/**
+ * How often a standby reads the daemons' leases (writer records) in the store. A clean stop of the active daemon is noticed within this
+ * time.
+ */
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
-/** The time within which a failover after a crash should complete, counted from the first missed renewal. */
+/**
+ * How long a failover may take after the active daemon has crashed. It is counted from the first time that daemon failed to renew its
+ * lease.
+ */
 const TAKEOVER_MS = 150_000;
 
 /**
@@ -57,15 +63,15 @@ export class StandbyObserver {
 
   async observe(): Promise<Observation> {
     const problems: HealthProblem[] = [];
-    // While the store is unreachable, keep the last known state of the other daemons. Do not alert about the store, because the daemon that
-    // was active sends that alert.
+    // While the store is unreachable, keep the last known state of the other daemons. Do not send an alert about the store, because the
+    // most recently active daemon sends that alert.
     await this.#readWriters().catch((error: unknown) => {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
     const sinceMs = this.#unattendedSinceMs;
     if (sinceMs === undefined) {
-      // Skip the check while the store is unreachable, because this daemon could not see whether the active daemon has already sent the
-      // alert.
+      // Skip the quorum check while the store is unreachable. Without the store, this standby cannot see whether the active daemon has
+      // already sent an alert about the quorum.
       const lost = problems.length === 0 ? await this.#checkQuorum() : [];
       this.#hasNoQuorum = lost.length > 0;
       return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
@@ -86,8 +92,8 @@ export class StandbyObserver {
   }
 
   /**
-   * Checks the quorum even while a daemon seems to be active. That daemon may have failed together with the majority of members, and its
-   * writer record reveals the failure only after a minute.
+   * Checks etcd's quorum even while another daemon seems to be active. That daemon may have failed together with the majority of the
+   * members. Its lease in the store (its writer record) reveals that failure only after a minute.
    */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = monotonicMs(this.#clock);
@@ -118,8 +124,8 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
-  // Also try the members that were saved with the backups. The query above uses those members only if a majority of them is running. But
-  // even one surviving member shows that etcd is not entirely down.
+  // Also query the member addresses that were saved with the backups. The query above falls back to those addresses only if a majority of
+  // the members is running. But even one surviving member shows that etcd is not entirely down.
   const endpoints = urlsFromHere(
     access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
     access.endpoints,

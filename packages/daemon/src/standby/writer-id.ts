@@ -21,8 +21,8 @@ interface Host extends DiscardOptions {
 }
 
 /**
- * Returns the writer ID that this host most recently used in the repository, or an empty string. A fenced host discards its ID and its
- * captured changes, because both may have been cloned from another host.
+ * Returns the ID under which this host's daemon most recently wrote to the repository (its writer ID), or an empty string. If the host is
+ * barred from writing backups (fenced), the ID and the captured changes are discarded, because both may have been cloned from another host.
  */
 export async function recallWriterId(host: Host): Promise<string> {
   const { cluster, stateDir, fenceFiles, logger } = host;
@@ -41,7 +41,8 @@ export async function recallWriterId(host: Host): Promise<string> {
   const saved = await readFile(path, 'utf8').catch(() => undefined);
   if (saved !== undefined && WRITER_ID.test(saved)) return saved;
   if (!existsSync(privateStorePath(stateDir))) return '';
-  // Fall back to the writer's state file. A single backup, or a daemon without --standby, saves its writer id only in that file.
+  // If the `writer-id` file has no ID, try the state file that is used for fencing. A one-off backup, or a daemon without --standby, saves
+  // its ID only in that state file.
   const state = await fenceFiles.readState();
   if (state?.wrote?.host === hostname()) return state.writer;
   if (saved === undefined) return '';

@@ -24,16 +24,16 @@ export interface StoredConfiguration {
   spec?: ClusterSpec;
   /** Time when the spec was written. */
   specAt?: string;
-  /** Fields that a later version wrote, which are not in `spec`. */
+  /** The fields that a newer version of etcd-ops wrote. They are omitted from `spec`. */
   unknown?: string[];
-  /** Why there is no spec. */
+  /** Why `spec` is absent. */
   problem?: string;
   /** Set if the store denies access to the folder. Such a folder may belong to another team. */
   denial?: EtcdOpsError;
 }
 
 /**
- * Reads the records of all repositories of a store.
+ * Reads the saved configuration of every cluster that has backups in a store.
  * @throws EtcdOpsError of the store.
  */
 export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfiguration[]> {
@@ -87,8 +87,8 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
 }
 
 /**
- * Returns whether the repository has a full snapshot. Only timeline folders are listed, because another program's folder in the bucket may
- * be huge.
+ * Returns whether the repository has a full snapshot. The folder may belong to another program and be huge, so it is not listed as a whole.
+ * Only the subfolders that are named like a backup history (timeline) are listed.
  */
 async function hasFull(store: ObjectStore, cluster: string): Promise<boolean> {
   const prefix = clusterPrefix(cluster);

@@ -30,9 +30,9 @@ export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
   /** The number of replicas of each stream. If it is unset, streams keep their current number. */
   replicas?: number;
   prune: boolean;
-  /** Whether to create the streams of a console. */
+  /** Whether to create the NATS streams that the web console needs. */
   console: boolean;
-  /** Whether to stop after the plan. */
+  /** If true, the planned changes are only shown, and not applied. */
   plan: boolean;
 }
 
@@ -48,9 +48,9 @@ const ROOM_UNKNOWN = {
 };
 
 /**
- * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file. `onPlan` is called with the plan before any
- * change, and again with a new plan if the state in NATS turns out to differ. In identifiers, "room" is the JetStream storage that can
- * still be reserved.
+ * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file, the configuration of a multi-cluster deployment.
+ * `onPlan` is called with the planned changes before anything is changed. If the state in NATS later turns out to differ from what was
+ * assumed, `onPlan` is called again with a new plan. In identifiers, "room" is the JetStream storage that can still be reserved.
  * @throws NatsCapacityError, even with the option `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(
@@ -137,7 +137,10 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });
 }
 
-/** Returns the connection settings for the OPS account, which uses the same servers and certificates but a different user. */
+/**
+ * Returns the connection settings for the NATS account OPS. They have the same servers and certificates as for the account CORE, but a
+ * different user.
+ */
 function opsAccess(options: ApplyFleetOptions, { settings: { nats } }: Fleet): NatsOptions {
   const { natsCacert = nats?.caFile, natsCert = nats?.certFile, natsKey = nats?.keyFile } = options;
   const urls = options.nats ?? (nats === undefined ? undefined : [nats.url].flat());

@@ -24,7 +24,7 @@ export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores'])
   const outside = plan.clusters.filter(({ after }) => after === undefined);
   const explain = async (step: ClusterStep): Promise<PlanEntry[]> => {
     const { name, action, before, after } = step;
-    // A cluster that `cluster add` or the operator registered is not expected to be in the file.
+    // Do not list a cluster that `cluster add` or the Kubernetes operator registered. It is normal that the fleet file does not have it.
     if (action === 'none' || (action === 'keep' && before?.spec?.managedBy === 'operator')) return [];
     const fields = before?.spec !== undefined && after !== undefined ? compareSpecs(before.spec, after) : [];
     for (const { path, value } of after === undefined ? [] : (before?.unknown ?? [])) {
@@ -125,8 +125,8 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
   for (const [before, steps] of Map.groupBy(scaled, (step) => step.before!.replicas)) {
     add('change', steps, [{ path: ['replicas'], before, after: replicas }], [explainReplicas(replicas)]);
   }
-  // Find the streams whose size changes because of a changed eventBytesMax, which the cluster's entry already shows. If any other stream
-  // has a different size, it was resized outside etcd-ops.
+  // Find the streams whose size changes because the user changed a cluster's `eventBytesMax`. The plan already shows that change under the
+  // cluster. If any other stream needs a new size, it must have been resized outside etcd-ops.
   const resized = new Set(
     clusters
       .filter(({ before, after }) => before?.spec?.eventBytesMax !== after?.eventBytesMax)

@@ -21,7 +21,10 @@ const appliesFromNextTask: Explain = () => [
   },
 ];
 
-/** Explains a change of each field of the spec. The type makes the compiler require an entry for every new field. */
+/**
+ * For each field of a cluster's configuration, the function that explains what a change of that field means. The type makes the compiler
+ * require an entry for every new field.
+ */
 const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Explain> = {
   endpoints: explainConnection,
   tls: explainConnection,
@@ -149,8 +152,8 @@ export async function explainChange(change: SpecChange): Promise<LocalizedText[]
 }
 
 /**
- * Describes the consequences of `cluster edit`. It gives fewer warnings than `apply`: one if backups remain in a store that the cluster
- * stops using, and one if backups need a different decryption key.
+ * Describes the consequences of `cluster edit`. Unlike `apply`, it warns of only two things: backups that remain in a store that the
+ * cluster stops using, and backups that need a different decryption key.
  */
 export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after } = change;
@@ -280,8 +283,8 @@ async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly s
 }
 
 /**
- * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each set has the recipients of a group of backups.
- * The key of any one recipient in a set decrypts that group.
+ * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each entry of `sets` has the public keys
+ * (recipients) for which a group of backups was encrypted. The private key of any one of those recipients decrypts that group.
  */
 function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
   const used = sets.filter((set) => set.length > 0);

@@ -31,7 +31,7 @@ export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | '
  * store.
  */
 export class StoreInspector {
-  /** The stores that have failed. They are not queried again for each of their clusters. */
+  /** The backup stores for which a query has failed. They are skipped for the remaining clusters that use them. */
   readonly #failed = new Set<string>();
 
   /** Returns the backups of a cluster, and the fingerprints of the recipients to which its full snapshots are encrypted. */
@@ -42,7 +42,8 @@ export class StoreInspector {
     return this.#read(store, async (opened, signal) => {
       const { timelines } = await readInventory(opened, name, { signal });
       const fulls = timelines.flatMap((timeline) => timeline.fulls);
-      // An empty directory on this host means "unknown", because the services may see a different directory at the same path.
+      // Report "unknown" if no backups are found. If the store is a local directory, the services may see different files at that path than
+      // this host does.
       if (fulls.length === 0) return undefined;
       return {
         fulls: fulls.length,

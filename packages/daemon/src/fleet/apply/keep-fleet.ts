@@ -38,7 +38,8 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
     }
   };
   const check = async (): Promise<void> => {
-    // Repeat a failed setup without checking again, because it may have created the streams but not yet registered the clusters.
+    // If the previous setup failed, repeat it without checking whether NATS is still empty. That setup may have created the streams without
+    // registering the clusters, so NATS would no longer look empty.
     if (state !== 'empty') state = await look();
     if (state !== 'empty') return;
     await setUp(seen.added);

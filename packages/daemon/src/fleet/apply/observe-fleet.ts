@@ -17,7 +17,7 @@ import { readSpecs, type ListedSpec } from '../read-specs.ts';
 /** Connections to the NATS accounts of a fleet. `core` is the account of the backup services, and `ops` carries operators' requests. */
 export interface Accounts {
   core: Bus;
-  /** The connection to the OPS account. It is unset if NATS has one account, or no OPS user was given. */
+  /** The connection to the NATS account OPS. It is unset if NATS has a single account, or if no user for OPS was configured. */
   ops?: Bus | undefined;
 }
 

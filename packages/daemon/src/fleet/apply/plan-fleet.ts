@@ -14,8 +14,8 @@ import type { Accounts, DesiredFleet, ObservedFleet } from './observe-fleet.ts';
 const MIB = 1024 * 1024;
 /**
  * Fallback sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. Later runs of
- * `apply` keep a stream at a fallback size. But if a user sets a size and then removes it from the file, the stream must return to the
- * default. The fallback sizes are unusual numbers, so that `apply` can tell these two cases apart.
+ * `apply` keep a stream at a fallback size. In contrast, a size that the user once set in the file and then removed must return to the
+ * default. The fallback sizes are unusual numbers, so that `apply` can tell them from sizes that a user chose.
  */
 const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
 

@@ -15,7 +15,10 @@ import type { FleetPlan } from './plan-fleet.ts';
 
 const READS_MAX = 16;
 
-/** Repositories in a fleet's store whose clusters are neither registered nor known to be removed. NATS may have lost their specs. */
+/**
+ * Backups in a fleet's store whose clusters are neither registered nor known to be removed. NATS may have lost the configurations of these
+ * clusters.
+ */
 export interface Unregistered {
   store: StoreSpec;
   clusters: string[];
@@ -55,8 +58,8 @@ export async function findUnregistered(
 }
 
 /**
- * Warns about three things that the plan does not handle: a second NATS account, streams with a single replica, and clusters that were
- * registered in a previous NATS.
+ * Warns about three things that `apply` leaves as they are: a second NATS account to which `apply` is not connected, streams with a single
+ * replica, and clusters that were registered in a previous NATS installation.
  */
 export function natsWarnings(
   bus: Bus,
@@ -67,8 +70,9 @@ export function natsWarnings(
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
   const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
-  // The jobs bucket belongs to the OPS account. If the bucket is missing from this account, NATS must have a second account, and there is
-  // no other way to tell. This works just once, because an `apply` without the OPS user then creates the bucket in this account.
+  // The jobs bucket belongs to the NATS account OPS. If the connected account does not have that bucket, NATS must have a second account.
+  // There is no other way to detect the second account. The detection works just once, because an `apply` without the OPS user then creates
+  // the bucket in the connected account.
   if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
       en: 'If this fleet has a second NATS account, the streams in that account keep their current sizes and replica counts. Add --nats-ops-nkey to update them too.',

@@ -17,7 +17,10 @@ import { requireNatsRoom } from './refusals.ts';
 import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
-/** The base pause after a conflict with a concurrent run. The actual pause is random and grows, so that one of the two runs succeeds. */
+/**
+ * The base pause after a conflict with a concurrent `apply`. The actual pause is random and grows with each conflict, so that one of the
+ * two runs eventually succeeds.
+ */
 const CONFLICT_PAUSE_MS = 500;
 
 export interface ClusterChanges {
@@ -29,7 +32,7 @@ export interface ClusterChanges {
 export interface ReconcileHooks {
   /** Called with each plan before any part of it is applied. It throws to reject the plan. */
   review?: (plan: FleetPlan) => Promise<void>;
-  /** Runs when the streams exist, before the first spec is written. */
+  /** Called after the NATS streams have been created, and before the first cluster configuration is written. */
   onReserved?: () => Promise<void>;
 }
 
@@ -59,7 +62,8 @@ export async function reconcileFleet(
       left.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
       left.streams[0];
     if (open === undefined) {
-      // Update the remaining settings of streams that an earlier version created.
+      // The sizes and replicas of the streams are correct by now. Update their other settings too, which may be outdated if an earlier
+      // etcd-ops version created the stream.
       for (const { name, after } of left.clusters) {
         if (after !== undefined) await ensureEventStream(accounts.core, name, { bytesMax: after.eventBytesMax });
       }

@@ -20,7 +20,7 @@ import { impossibleReplicas } from './refusals.ts';
 const MEASUREMENTS_MAX = 10;
 
 /**
- * Plans a fleet within the storage that JetStream can still reserve, and changes nothing.
+ * Plans the changes to a fleet so that its streams fit into the storage that JetStream can still reserve. Nothing is changed yet.
  * @throws NatsCapacityError if NATS cannot keep the requested number of replicas.
  */
 export async function planWithinRoom(
@@ -46,9 +46,9 @@ export async function planWithinRoom(
 }
 
 /**
- * Sets the size and replicas of every stream in a plan, and rolls back after a failure. The rollback does not delete new streams that all
- * clusters share, because services may already use them.
- * @returns undefined on success. If JetStream ran out of storage, `roomBytes` is what was available for this plan.
+ * Sets the size and replica count of every stream in the plan, and rolls these changes back after a failure. A newly created stream that
+ * all clusters share is not deleted by the rollback, because services may already be using it.
+ * @returns undefined on success. If JetStream ran out of storage, `roomBytes` is the storage that was available for this plan.
  */
 export async function reserveStreams(
   accounts: Accounts,
