@@ -1,7 +1,7 @@
 import { answerWithin } from '@etcd-ops/core';
 
 export interface AskInTurnOptions {
-  /** How long to wait for a candidate before the next candidate is asked as well. The first answer is used. */
+  /** How long to wait for one candidate, such as an etcd member, before the next candidate is asked as well. The first answer is used. */
   patienceMs: number;
   signal?: AbortSignal | undefined;
   /** Called for each failure. An error thrown here ends the whole request. */

@@ -8,7 +8,9 @@ import type { CallOptions } from './grpc/connection.ts';
 const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
 
 export interface AuthAnswer extends AuthState {
-  /** True if the query caused a raft proposal. If false, the answer was read from the member's metrics page, which is large. */
+  /**
+   * True if reading the auth status caused a raft proposal. If false, the status was instead taken from the member's large metrics page.
+   */
   isProposal: boolean;
 }
 

@@ -5,11 +5,11 @@ import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeResponseHeader } from './wire/responses.ts';
 
 /**
- * Finds a member's compact revision, and also returns the member's current revision. etcd has no cheap call for this: HashKV reads all
- * rows, and so does a watch from an uncompacted revision. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go),
- * so a binary search with single-key reads finds it. The search takes one read if the compact revision is still `known`, and otherwise
- * about 20 reads for a million revisions.
- * @returns -1 for a member that was never compacted, or only at revision 1, which removes nothing.
+ * Finds a member's compact revision, and also returns the member's current revision. etcd has no cheap call for this: HashKV reads all key
+ * versions, and so does a watch from an uncompacted revision. But a read below the compact revision fails (`rangeKeys` in
+ * mvcc/kvstore_txn.go), so a binary search with single-key reads finds the compact revision. If it still equals the argument `known`, the
+ * search takes one read. Otherwise it takes about 20 reads for a million revisions.
+ * @returns -1 for a member that was never compacted. A compaction at revision 1 removes nothing, and also gives -1.
  */
 export async function findCompactRevision(
   member: Pick<EtcdMember, 'request'>,

@@ -55,7 +55,8 @@ export async function compareHistory(
     },
   });
   void watch.closed.then(() => {
-    // If the watch began with a later revision, a compaction may have removed all events of the requested revision.
+    // If the watch's first events belong to a later revision, the outcome is unknown. A compaction may have removed all events of the
+    // requested revision.
     if (!isWhole || digest.rowCount === 0) settled.resolve('unknown');
     else settled.resolve(digestFits(recorded, digest.hex()) ? 'same' : 'other');
   });

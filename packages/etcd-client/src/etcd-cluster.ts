@@ -27,13 +27,13 @@ export interface ChoiceOptions extends CallOptions {
 }
 
 export interface PickOptions extends ChoiceOptions {
-  /** Accepts a member that cannot confirm that it is up to date. This allows a last backup of a cluster without quorum. */
+  /** Accepts a member that cannot confirm that it is up to date. This allows a final backup of a cluster that has lost its quorum. */
   allowStale?: boolean;
 }
 
 export interface WatchChoice {
   member: EtcdMember;
-  /** The header of the member's response. Its revision was the cluster's newest revision at some time after the request was sent. */
+  /** The header of the member's response to a linearizable read. Its revision includes every write that was committed before the read. */
   head: ResponseHeader;
 }
 
@@ -53,8 +53,8 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Connects to at least one member, and checks that all reachable members belong to one cluster. The other members are checked when they
-   * first answer.
+   * Connects to at least one member, and checks that all reachable members belong to one cluster. A member that is unreachable now is
+   * checked when it first answers.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER, or the most specific failure if no endpoint can be used.
    */
   static async connect(access: EtcdAccess, options: ConnectOptions = {}): Promise<EtcdCluster> {

@@ -30,7 +30,8 @@ import {
 import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
 /**
- * Number of keys per request. The number is below etcd's default `--max-txn-ops` of 128, and is halved whenever a response is too large.
+ * The initial number of keys per request. It is below etcd's default `--max-txn-ops` of 128. The client halves the number whenever a
+ * response is too large.
  */
 const KEYS_PER_REQUEST = 100;
 /**
@@ -41,8 +42,8 @@ const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
 const PAGE_NAMES_MAX = 10_000;
 /**
- * For each page, etcd counts all keys up to the end of the requested range. If that count exceeds this limit, the next pages request a
- * smaller range.
+ * For each page of a scan, etcd counts all keys up to the end of the requested range, which is slow for a large range. If that count
+ * exceeds this limit, the scan requests smaller ranges for its next pages.
  */
 const COUNTED_KEYS_MAX = 50_000;
 /** Matches etcd's errors for a request that is too large, and that can succeed if it is split up. Source: api/v3rpc/rpctypes/error.go. */

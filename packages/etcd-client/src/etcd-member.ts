@@ -229,7 +229,7 @@ export class EtcdMember implements Disposable {
     return decodeMemberList(answer);
   }
 
-  /** Makes a call that has no method here (see `member-changes.ts`), and returns the raw answer. */
+  /** Makes a gRPC call for which this class has no method, such as those in `member-changes.ts`. Returns the undecoded response. */
   async request(method: RpcMethod, request: Buffer, options: CallOptions = {}): Promise<Buffer> {
     const answer = await this.#connection.unary(method, request, options);
     this.#header(answer);

@@ -6,8 +6,8 @@ import type { FoundKey } from './wire/key-responses.ts';
 type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
 
 /**
- * Maximum pause between two reads. An undelete uses the same limit between its transactions. If etcd is far away, network latency already
- * spaces out the requests.
+ * After each read, the client pauses for at most this long, to limit the load on etcd. An undelete uses the same limit between its
+ * transactions. The limit can be low, because network latency already spaces out the requests to a distant etcd.
  */
 const REST_MS_MAX = 5;
 /** Maximum number of values per page. On two cores, a page of 1,000 values of 1 kB delayed other clients' writes by about 10 ms. */
@@ -28,8 +28,8 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
       for await (const page of throttled(pages, clock)) yield byName(page);
     },
-    // This does not use `scan`, which builds a map for each page. That would be too costly, because an undelete may list hundreds of
-    // thousands of keys.
+    // List the key names without `scan`. That method builds a map for each page, which would be too costly, because an undelete may list
+    // hundreds of thousands of keys.
     names: async (prefix) => {
       const names: Buffer[] = [];
       for await (const page of throttled(keys.scan(prefix, { keysOnly: true }), clock)) {

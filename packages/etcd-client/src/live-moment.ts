@@ -14,13 +14,13 @@ import type { Etcd3, IKeyValue, IRangeRequest } from 'etcd3';
 import { etcd3Failure } from './etcd3-failure.ts';
 import { PageScope } from './page-scope.ts';
 
-/** Approximate size of one request, so that the cluster's other clients are not delayed. */
+/** The approximate size of one page of keys. Pages are kept small, so that the cluster's other clients are not delayed. */
 const PAGE_BYTES = 2 * 1024 * 1024;
 const PAGE_KEYS_FIRST = 16;
 const PAGE_KEYS_MAX = 5_000;
 /**
- * For each page, etcd counts all keys up to the end of the requested range. If that count exceeds this limit, the next pages request a
- * smaller range.
+ * For each page of keys, etcd counts all keys up to the end of the requested range, which is slow for a large range. If that count exceeds
+ * this limit, smaller ranges are requested for the next pages.
  */
 const COUNTED_KEYS_MAX = 50_000;
 const ZERO = Buffer.alloc(1);
@@ -134,7 +134,7 @@ export class LiveMoment implements Moment {
   async #page(request: IRangeRequest): Promise<Page> {
     const { source, revision } = this.facts;
     const { callTimeoutMs } = this.#options;
-    // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
+    // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC needs a wall-clock deadline, which it converts to a timer.
     const options: CallOptions = callTimeoutMs === undefined ? {} : { deadline: Date.now() + stretched(callTimeoutMs) };
     try {
       const { kvs, more, count } = await this.#client.kv.range({ ...request, revision }, options);
@@ -148,7 +148,7 @@ export class LiveMoment implements Moment {
 interface Page {
   pairs: KeyValue[];
   more: boolean;
-  /** All keys in the requested range. */
+  /** The number of keys in the whole requested range, and not only on this page. */
   count: number;
 }
 

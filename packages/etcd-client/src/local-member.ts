@@ -27,7 +27,8 @@ interface LocalMember {
 }
 
 /**
- * Returns the local processes and other information about the member at an address, or undefined if the address belongs to another host.
+ * Returns information about an etcd member that runs on this host, such as its processes. Returns undefined if the member's address belongs
+ * to another host.
  */
 export async function findLocalMember(
   { target, socketPath }: EtcdAddress,

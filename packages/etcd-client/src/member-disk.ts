@@ -54,9 +54,9 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Prefer the directories from the member's flags, because the flags are always current. Those paths may not exist for this process: they
-  // may be inside a container, or pass through a symlink in an inaccessible directory. In that case, try the previously recorded
-  // directories first.
+  // Prefer the directories from the member's flags, because the flags are always current. But this process may be unable to see those
+  // paths: they may be inside a container, or pass through a symlink in an inaccessible directory. In that case, first try the directories
+  // that etcd-ops recorded for this member earlier.
   const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
   const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
@@ -71,8 +71,8 @@ export async function readMemberDisk(
     ...(local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : []),
     ...(otherwise === undefined ? [] : [otherwise]),
   ];
-  // Use the file locks on this host to guess which disk holds the WAL. Skip /run, where other programs keep their locks. That file system
-  // is so small that it would look like a nearly full disk.
+  // etcd locks its WAL files, so use the file locks on this host to guess which disk holds the WAL. Skip /run, where other programs keep
+  // their locks. That file system is so small that it would look like a nearly full disk.
   const locked = (locks?.likelyWals ?? [])
     .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));

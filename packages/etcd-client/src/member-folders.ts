@@ -56,7 +56,8 @@ export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders 
 }
 
 /**
- * Returns the data directory of a database file. If the file is on a separate mount, the file's own directory is returned.
+ * Returns the etcd data directory that contains a database file. If the file is on a separate mount, the directory that directly contains
+ * the file is returned instead.
  */
 function dataDirOf(database: string): string {
   const [dataDir, mounts] = [dirname(database).replace(/(?<=.)\/member\/snap$/, ''), readMounts()];

@@ -4,7 +4,7 @@ import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import type { MemberStatus } from './etcd-member.ts';
 import { readQuotaMetric } from './member-metrics.ts';
 
-/** Boolean flags, which take no value, so the next argument does not belong to them. */
+/** etcd's boolean flags. They take no value, so the argument after such a flag is not its value. */
 const SWITCHES = [
   'pre-vote',
   'strict-reconfig-check',

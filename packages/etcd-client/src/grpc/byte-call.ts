@@ -27,8 +27,8 @@ export interface ByteCallOptions extends CallHead {
   /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
   windowBytes?: (() => number) | undefined;
   /**
-   * Receives the bytes of the response, including gRPC's length prefixes, split at arbitrary positions. A chunk is valid only until the
-   * next call.
+   * Receives the bytes of the response, including gRPC's length prefixes, split at arbitrary positions. A chunk is valid only until
+   * `onData` is called again.
    */
   onData(chunk: Buffer): void;
   /** Called once, after the last byte; code 0 is success. */
@@ -142,7 +142,7 @@ export class ByteCall {
       this.#endWhenAllRead();
     });
     stream.on('error', (error) => {
-      // For a stream reset, the reset code is more informative than the error.
+      // Do not record the error of an HTTP/2 stream reset. The reset's own error code is more informative, and is used instead.
       if (!('code' in error) || error.code !== 'ERR_HTTP2_STREAM_ERROR') this.#error ??= error.cause ?? error;
     });
     stream.once('close', () => this.#closed());

@@ -46,7 +46,7 @@ export function callBeside(
     stream.on('trailers', (trailers) => {
       serverStatus ??= outcomeOfHeaders(trailers);
     });
-    // The chunk is copied, because the streaming call frees the socket's read buffer as soon as it reads the next one.
+    // Copy the chunk. The stream that shares this connection frees each of the socket's read buffers as soon as the next buffer arrives.
     stream.on('data', (chunk: Buffer) => void chunks.push(Buffer.from(chunk)));
     // The error can be ignored, because a `close` event follows.
     stream.on('error', () => undefined);

@@ -38,8 +38,8 @@ const CLOSED_HERE: CallStatus = { code: status.UNAVAILABLE, details: 'the connec
 const WATCH: RpcMethod = { service: 'Watch', name: 'Watch' };
 const AUTHENTICATE: RpcMethod = { service: 'Auth', name: 'Authenticate' };
 /**
- * Small calls without side effects. They use the connection of an open watch if there is one, and are retried once if that connection
- * closes.
+ * The names of small calls without side effects. Such a call shares the connection of an open watch, if there is one. If that connection
+ * closes, the call is retried once.
  */
 const SMALL_READS: readonly string[] = [
   'AuthStatus',
@@ -162,7 +162,7 @@ export class EtcdConnection implements Disposable {
     return new ByteCall({ ...this.#callSettings(method, token), ...options });
   }
 
-  /** Returns the token of the credential for this call; logs in first where needed. */
+  /** Returns the auth token of the etcd user that makes this kind of call. It logs in first if necessary. */
   async token(signal?: AbortSignal, method: RpcMethod = WATCH): Promise<CallToken> {
     if (this.#closed) {
       throw this.failure(AUTHENTICATE, CLOSED_HERE);
@@ -208,8 +208,8 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Returns an open stream whose connection a small call can share. A stream is skipped if the TLS files have changed since it was opened,
-   * because its connection stays open only until that stream ends.
+   * Returns an open stream, such as a watch, whose connection a small call can share. A stream is skipped if the TLS files have changed
+   * since it was opened. Its connection still uses the old files, and is kept only until that stream ends.
    */
   #streamToShare(): MessageCall | undefined {
     const { material } = this.#channel;

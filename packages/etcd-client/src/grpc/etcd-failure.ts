@@ -19,7 +19,7 @@ export interface CallPlace {
   endpoint: string;
   /** The name of the call, such as `Snapshot` or `Watch`. */
   call: string;
-  /** The user of the call; undefined without a credential. */
+  /** The etcd user that made the call. It is undefined if no user is configured. */
   user?: string;
   passwordFile?: string | undefined;
   /** The permission that etcd requires, such as `the role root`. */
@@ -126,8 +126,8 @@ export function isDenied({ details }: CallStatus): boolean {
 }
 
 /**
- * Returns the error for a call that was aborted by its signal. If the signal was a timeout, the error is reported as a failure of the
- * member.
+ * Returns the error for a call that was aborted by its signal. If a timeout aborted the signal, the error says that the member did not
+ * respond, and not that the call was cancelled.
  */
 export function abortedCall(place: CallPlace, signal: AbortSignal | undefined): EtcdOpsError {
   if (isTimedOut(signal)) return etcdFailure(place, unanswered('no answer in time'));

@@ -18,7 +18,7 @@ const RANGE = { service: 'KV', name: 'Range' };
  */
 export class ClientLogin implements Disposable {
   readonly #connections: readonly EtcdConnection[];
-  /** The member that answered last. */
+  /** The index of the member that most recently answered a login. */
   #current = 0;
 
   /** @throws EtcdOpsError CONFIG_INVALID or ETCD_TLS. */

@@ -17,7 +17,7 @@ export class Login {
     this.#authenticate = authenticate;
   }
 
-  /** True when `token` returns a token that was issued before. */
+  /** True if a login has already happened, so that `token` returns the cached token. */
   get isLoggedIn(): boolean {
     return this.#pending !== undefined && this.#settled;
   }
@@ -91,7 +91,10 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   }
 }
 
-/** True when the password file is missing on this host; the other credential may still be usable. */
+/**
+ * Returns whether the error means that a password file is missing on this host. If a second etcd user is configured, that user may still
+ * work.
+ */
 export function isPasswordMissing(error: unknown): boolean {
   return isEtcdOpsError(error, 'ETCD_AUTH') && error.cause instanceof Error && 'syscall' in error.cause;
 }

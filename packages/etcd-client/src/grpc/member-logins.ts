@@ -32,7 +32,10 @@ export class MemberLogins {
   readonly #logins = new Map<EtcdAuth, Login>();
   /** If the password of an etcd user is not available on this host, this map gives the user to log in as instead. */
   readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
-  /** The names of the calls that this member denied to the capture user. They are made as the maintenance user from then on. */
+  /**
+   * The names of the calls that this member denied to the etcd user that reads keys (`capture`). From then on, these calls are made as the
+   * user with the role root (`maintenance`).
+   */
   readonly #rootCalls = new Set<string>();
 
   constructor(access: EtcdAccess, authenticate: (auth: EtcdAuth) => Promise<string | undefined>) {
@@ -41,8 +44,8 @@ export class MemberLogins {
   }
 
   /**
-   * Returns the token for this call, and logs in first if necessary. If the password of the matching user is not available on this host,
-   * the other user is tried.
+   * Returns the auth token for this call, and logs in first if necessary. A cluster may have two etcd users. If the password of the user
+   * for this call is not available on this host, the second user is tried.
    */
   async token(call: string): Promise<CallToken> {
     const name = this.#credentialFor(call);
@@ -82,8 +85,8 @@ export class MemberLogins {
   }
 
   /**
-   * Works like `needsLogin`, for a watch that was refused. If a watch has an outdated token, etcd up to 3.4.21 and 3.5.5 answers
-   * `permission denied`. Source: server/etcdserver/api/v3rpc/watch.go.
+   * Works like `needsLogin`, for a watch that was refused. A watch needs its own check, because etcd up to 3.4.21 and 3.5.5 answers
+   * `permission denied` if the watch has an outdated token. Source: server/etcdserver/api/v3rpc/watch.go.
    */
   watchNeedsLogin(failure: CallStatus, token?: CallToken): boolean {
     const mayBeOutdated = isDenied(failure) && token?.isReused !== false;

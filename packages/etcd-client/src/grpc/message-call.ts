@@ -43,13 +43,13 @@ export class MessageCall {
   #chunk: Buffer = NOTHING;
   #position = 0;
   /**
-   * The state of the current message. The three fields count the bytes read of its prefix, its length without the parts already delivered,
-   * and the bytes collected so far.
+   * The progress of reading the current message. This field counts the bytes that have been read of gRPC's length prefix. The next field is
+   * the message's length, minus any parts that were already delivered. The third field counts the bytes collected so far.
    */
   #prefixBytes = 0;
   #length = 0;
   #gathered = 0;
-  /** Length of the part that was delivered last, and is still in the buffer. */
+  /** A large message is delivered in parts. This is the length of the most recently delivered part, which is still in the buffer. */
   #delivered = 0;
   #buffer: Buffer = NOTHING;
   #wanted = false;
@@ -78,7 +78,10 @@ export class MessageCall {
     return this.#receivedBytes;
   }
 
-  /** True while `admit` is delaying a message. The pause then does not mean that the server is unresponsive. */
+  /**
+   * True while the `admit` callback is delaying the next message. During that time, a lack of data does not mean that the server is
+   * unresponsive.
+   */
   get awaitsAdmission(): boolean {
     return this.#awaitsAdmission;
   }
@@ -131,8 +134,8 @@ export class MessageCall {
   }
 
   /**
-   * Pauses the stream, but only at a boundary between messages or parts. That is the case when the reader has received one message or part,
-   * and has not yet requested the next.
+   * Pauses the stream if the reader has received a message, or a part of one, and has not yet requested the next. The stream is never
+   * paused at any other point.
    */
   #pause(): void {
     if (this.#prefixBytes === 0) this.#free();

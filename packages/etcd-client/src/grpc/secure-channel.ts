@@ -45,8 +45,8 @@ export class SecureChannel implements Disposable {
   #trying = false;
   #nextTryMs = 0;
   /**
-   * The fingerprint of the new TLS files that last failed a test. The next field has the fingerprint of the files whose failure was last
-   * reported.
+   * The fingerprint of the most recent version of the TLS files that failed a test connection. The next field has the fingerprint of the
+   * version whose failure was most recently reported.
    */
   #tried = '';
   #reportedFingerprint = '';
@@ -146,7 +146,8 @@ export class SecureChannel implements Disposable {
     try {
       await probeTls(address, { material, verify: tls?.insecureSkipVerify !== true });
     } catch (error) {
-      // Only TLS errors are reported, because an unreachable server has not rejected the files.
+      // Report only TLS errors. Any other error, such as an unreachable server, does not mean that the server has rejected the new TLS
+      // files.
       if (isTlsText(error) && this.#reportedFingerprint !== material.fingerprint) {
         this.#reportedFingerprint = material.fingerprint;
         const { message } = tlsFailure(address.endpoint, error, tls);

@@ -28,8 +28,8 @@ export function unaryCall({
   signal,
 }: UnaryCallOptions): Promise<UnaryOutcome> {
   return new Promise((resolve) => {
-    // No gRPC deadline is set, because it would also count the time in which this process is starved of CPU. The call is cancelled on
-    // timeout instead, which also ends it on the server.
+    // Set no gRPC deadline, because a deadline would also count the time in which this process is starved of CPU. Instead, a separate timer
+    // cancels the call, which also ends the call on the server.
     const call = channel.createCall(path, Infinity, null, null, null);
     const timer = new ResponseTimer(() => {
       const isUnanswered = channel.getConnectivityState(false) === connectivityState.READY;

@@ -8,7 +8,7 @@ const timeline = z.number().int().min(1);
 const checkpointSchema = z.object({
   version: z.literal(1),
   source: z.object({ cluster: z.string(), clusterId: z.string(), timeline }),
-  /** The key prefixes at the source and at the target, formatted by `keyText`. */
+  /** A mirror copies keys from a source etcd to a target etcd. These are the key prefixes on the two sides, formatted by `keyText`. */
   prefix: z.string(),
   toPrefix: z.string(),
   /** `keep`: leased keys get a corresponding lease at the target. `none`: they are written without a lease. */
@@ -23,13 +23,13 @@ const checkpointSchema = z.object({
   /** Set while all keys of the source are being copied at `revision`. Until the copy ends, the target has a mix of new and old keys. */
   copying: z.literal(true).exactOptional(),
   /**
-   * Set while all keys of the source are being copied. It is the source revision that the target had reached before the copy began. If the
-   * mirror skipped any changes up to that revision, the copy excludes them too.
+   * Set while all keys of the source etcd are being copied. It is the source revision that the target had reached before this full copy
+   * began. If an operator made the mirror skip any changes up to that revision, the full copy leaves out those changes too.
    */
   skippedUpTo: z.object({ timeline, revision }).exactOptional(),
   /**
-   * Set if the whole range must be compared with the source before mirroring continues, because leases expired or another client wrote to
-   * the range.
+   * Set if all mirrored keys must be compared with the source before mirroring continues. This is needed after leases have expired, or
+   * after another client has written to the mirrored keys.
    */
   mustCompare: z.literal(true).exactOptional(),
   /** When the source had reached `revision`, in milliseconds since the epoch. */
@@ -39,13 +39,13 @@ const checkpointSchema = z.object({
   /** The value of the last repair request (`Orders.repair`) that the mirror has carried out. */
   repaired: z.string().exactOptional(),
   /**
-   * The id of the mirror at this target, assigned at its first checkpoint. If the source has the same id, source and target are the same
-   * cluster.
+   * A unique ID that the mirror stores in the target etcd with its first checkpoint. If the same ID is found in the source etcd, then
+   * source and target are the same cluster.
    */
   id: z.string().exactOptional(),
   /**
-   * Set if the target cluster was created by a restore. It is the target's revision at which the restore wrote the first checkpoint. Mirror
-   * records with a lower revision came from the restored backup of the source, and do not belong to this mirror.
+   * Set if the target cluster was created by restoring a backup of the source. It is the target's revision at which the restore wrote this
+   * mirror's first checkpoint. Any mirror records with a lower revision were part of that backup, and do not belong to this mirror.
    */
   restoredAt: revision.exactOptional(),
   /**
@@ -53,7 +53,9 @@ const checkpointSchema = z.object({
    * show whether a mirror of that version is running.
    */
   givesSigns: z.literal(true).exactOptional(),
-  /** The process that wrote this checkpoint. It lets a process distinguish its own transactions from those of another mirror process. */
+  /**
+   * The mirror process that wrote this checkpoint. A process uses this field to tell its own transactions from those of another process.
+   */
   writer: z.string(),
 });
 
@@ -65,8 +67,8 @@ export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 const skipSchema = z.union([
   /**
-   * Skips one revision. `timeline` says in which history of the source, because revision numbers repeat after a restore. By default, the
-   * skip applies to the history that the mirror is following.
+   * An instruction to skip one revision of the source etcd. Revision numbers repeat after a restore, so `timeline` says which history of
+   * the source is meant. The default is the history that the mirror is following.
    */
   z.object({ revision, timeline: timeline.exactOptional() }),
   /** Skips the deletions under this prefix that happened at the source before the skip was requested. */
@@ -74,8 +76,8 @@ const skipSchema = z.union([
     deletionsBelow: z.string(),
     beforeMs: z.number().int().min(0),
     /**
-     * The source's newest revision when the skip was requested. A timestamp would not be enough, because a change can be captured long
-     * after etcd committed it.
+     * The source's newest revision when the skip was requested. Deletions after this revision are not skipped. A timestamp would not be
+     * precise enough, because a change can be captured long after etcd committed it.
      */
     upTo: z.object({ timeline, revision }).exactOptional(),
   }),

@@ -21,7 +21,7 @@ export interface Difference {
 }
 
 export interface CompareOptions {
-  /** The source at one revision. */
+  /** The keys of the source etcd at one revision. */
   moment: Pick<ReadableState, 'range'>;
   /** The client of the target cluster. */
   keys: EtcdKeys;
@@ -40,8 +40,8 @@ export async function* compareSides(options: CompareOptions): AsyncGenerator<Dif
 }
 
 /**
- * Yields the differences of `compareSides` page by page. With millions of keys, a promise per key would cost more than the comparison
- * itself.
+ * Works like `compareSides`, but yields the differences a page at a time. This is faster: with millions of keys, a promise per key would
+ * cost more than the comparison itself.
  */
 export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
   const { isSameLease = () => true, onKey } = options;
@@ -90,7 +90,7 @@ class PageCursor<Item> {
     this.#at++;
   }
 
-  /** Reads the next page if this one is done. Returns false at the end of the sequence. */
+  /** Reads the next page if the current page is used up. Returns false after the last page. */
   async fill(): Promise<boolean> {
     while (!this.isKnown) {
       const { done, value } = await this.#pages.next();

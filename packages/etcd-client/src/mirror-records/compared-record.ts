@@ -19,7 +19,7 @@ const comparedSchema = z.object({
   named: z.array(z.object({ key: z.string(), difference: z.string() })).max(NAMED_MAX),
 });
 
-/** The result of the last scheduled comparison of a mirror's source and target. It is stored at the target, beside the checkpoint. */
+/** The result of the last scheduled comparison between a mirror's source etcd and its target etcd. It is stored in a key in the target. */
 export type Compared = z.infer<typeof comparedSchema>;
 
 function comparedKey(name: string): Buffer {

@@ -13,10 +13,7 @@ export class KeyMapping {
   readonly prefix: Buffer;
   readonly toPrefix: Buffer;
 
-  /**
-   * Both prefixes are given in the format in which `keyText` prints keys.
-   * @param prefix as `keyText` prints keys.
-   */
+  /** Both prefixes are given in the format in which `keyText` prints keys. */
   constructor(prefix: string, toPrefix: string) {
     this.prefix = keyBytes(prefix);
     this.toPrefix = keyBytes(toPrefix);
@@ -62,8 +59,8 @@ export class KeyMapping {
 }
 
 /**
- * Rejects a prefix that contains a wildcard. Call this function only if no key has the prefix, because that suggests that the user meant
- * the wildcard as a pattern.
+ * Rejects a prefix that contains a wildcard character, because prefixes are matched literally. Call this function only if no key has the
+ * prefix. In that case the user probably meant the prefix as a pattern.
  * @throws EtcdOpsError USAGE
  */
 export function refusePattern(prefix: string, flag: string): void {

@@ -15,11 +15,11 @@ export interface TargetLease {
 /** Maps a lease of the source cluster to its counterpart at the target. */
 export interface LeaseRecord extends TargetLease {
   source: bigint;
-  /** The target lease that was used before the TTL changed. It is kept while keys are still attached to it. */
+  /** If the source lease's TTL has changed, this is the target lease with the old TTL. It is kept while keys are still attached to it. */
   before?: TargetLease | undefined;
 }
 
-/** Encodes a lease mapping as a put to the target. */
+/** Builds the put that records, in the target etcd, which target lease corresponds to a source lease. */
 export function recordOf(
   mirror: string,
   { source, id, ttlSeconds, before }: LeaseRecord,

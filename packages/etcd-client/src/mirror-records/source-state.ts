@@ -8,7 +8,10 @@ export interface ReadableState extends AsyncDisposable {
   leaseTtlSeconds(lease: bigint): ReturnType<Moment['leaseTtlSeconds']> | Promise<number | undefined>;
 }
 
-/** A state of a mirror's source to which the target can be synchronised. It comes from a backup or from the running cluster. */
+/**
+ * The source etcd's data at one revision, from which a mirror can bring its target up to date. The data comes from a backup or from the
+ * running cluster.
+ */
 export interface SourceState {
   clusterId: string;
   timeline: number;
