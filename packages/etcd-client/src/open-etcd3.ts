@@ -9,8 +9,8 @@ import { readTlsFiles } from './grpc/tls-files.ts';
 const RECEIVED_BYTES_MAX = 2 ** 31 - 1;
 
 /**
- * Opens the `etcd3` client for ordinary use of a cluster: keys, transactions, leases. The caller closes it. Frequent calls and calls to a
- * particular member use EtcdMember.
+ * Opens the `etcd3` client for ordinary work with keys, transactions and leases. The caller must close the client. For frequent calls, and
+ * for calls to a particular member, use `EtcdMember` instead.
  */
 export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   const { tls, auth, maintenanceAuth } = access;

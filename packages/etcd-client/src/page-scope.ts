@@ -9,7 +9,10 @@ export class PageScope {
   to: Uint8Array | undefined;
   readonly #whole: Uint8Array | undefined;
   #last: Uint8Array = new Uint8Array(0);
-  /** Number of leading bytes that all keys in the scope share with the last key. 0 means the whole range. */
+  /**
+   * Each request is limited to a prefix of the last key that was read. This is the length of that prefix in bytes. 0 means that the whole
+   * range is requested.
+   */
   #depth = 0;
   #step = 1;
 
@@ -24,7 +27,7 @@ export class PageScope {
     this.#set(commonLength(first, last) + 1);
   }
 
-  /** Moves on to the keys after the current scope. Returns false at the end of the range. */
+  /** Moves on to the keys after the prefix to which the requests were limited. Returns false at the end of the whole range. */
   widen({ wasEmpty }: { wasEmpty: boolean }): boolean {
     if (this.#depth === 0) return false;
     // Shorten the prefix in growing steps while no keys are found. Long keys share many bytes, so steps of one byte would take many

@@ -20,8 +20,8 @@ interface Trial {
 
 /**
  * One cheap test call for each permission. The calls use the lease id 1, which does not have to exist. LeaseLeases is not tested, because
- * it takes etcd's lessor lock. As of etcd 3.5.30, it needs only read permission on the leased keys, which the test of the watch already
- * covers.
+ * it takes etcd's lessor lock. As of etcd 3.5.30, LeaseLeases needs only read permission on the leased keys, and the Watch test already
+ * checks that permission.
  */
 const TRIALS: readonly Trial[] = [
   {
@@ -85,7 +85,7 @@ export async function checkRights(member: EtcdMember, options: CallOptions = {})
   return missing;
 }
 
-/** Checks that the user may watch the whole key space. The watch starts above every revision, so it costs nothing. */
+/** Checks that the user may watch the whole key space. The watch starts at a revision far in the future, so etcd sends no events. */
 async function tryWatch(member: EtcdMember, { signal }: CallOptions): Promise<void> {
   let created = false;
   const watch = member.watch({
@@ -94,7 +94,7 @@ async function tryWatch(member: EtcdMember, { signal }: CallOptions): Promise<vo
     sink: {
       created: () => {
         created = true;
-        // The watch is cancelled outside its own callback, because it is still processing the response.
+        // Cancel the watch only after this callback has returned, because the watch is still processing the response.
         queueMicrotask(() => watch.cancel());
       },
       row: () => {},

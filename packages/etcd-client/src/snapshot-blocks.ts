@@ -39,7 +39,7 @@ export class SnapshotBlocks {
   readonly #call: ByteCall;
   readonly #queue: Buffer[] = [];
   readonly #free: Buffer[] = [];
-  /** The block that the caller is using; it is free again when the caller requests the next one. */
+  /** The block that the caller is currently using. Its buffer can be reused once the caller requests the next block. */
   #given: Buffer | undefined;
   #block: Buffer = Buffer.allocUnsafeSlow(FIRST_BLOCK_BYTES);
   #filled = 0;
@@ -74,7 +74,7 @@ export class SnapshotBlocks {
     return this.#scanner.blobBytes;
   }
 
-  /** True when etcd reported that nothing is left, and the last bytes it sent were a hash. */
+  /** True if the snapshot is complete: etcd has reported that no bytes remain, and its last message was the snapshot's hash. */
   get isWhole(): boolean {
     const { betweenMessages, remainingBytes, lastBlobBytes, blobBytes } = this.#scanner;
     return (

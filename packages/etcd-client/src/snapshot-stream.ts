@@ -21,8 +21,9 @@ export interface SnapshotOptions {
 }
 
 /**
- * Yields the bytes of etcd's database file, followed by their SHA-256 (32 bytes). The blocks belong to the caller, unless `recycle` is set.
- * The hash is not checked here. The call has its own connection, and leaving the loop early closes both.
+ * Yields the bytes of etcd's database file in blocks, followed by the file's SHA-256 (32 bytes). The caller may keep the blocks, unless
+ * `recycle` is set. The hash is not checked here. The gRPC call has its own connection. If the caller stops iterating early, the call and
+ * the connection are closed.
  * @throws EtcdOpsError SNAPSHOT_INCOMPLETE if the stream ended before the hash; other codes as for any call.
  */
 export async function* snapshotStream(

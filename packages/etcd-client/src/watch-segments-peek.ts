@@ -32,7 +32,7 @@ export function peekWatchResponse(message: Buffer, begun = emptyFacts()): WatchP
   }
   let lastMain = 0;
   if (lastEnd > 0) {
-    // A single field is a valid message as well.
+    // Decode only the last event. In protobuf, the bytes of that one field are a valid WatchResponse by themselves.
     new WatchScanner({
       row: (main) => {
         lastMain = main;

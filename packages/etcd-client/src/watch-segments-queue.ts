@@ -23,7 +23,7 @@ export interface SegmentLimits {
    * would discard the rest of the batch.
    */
   segmentRevisions: number;
-  /** The maximum number of segments that are being received or are waiting to be delivered. */
+  /** The maximum number of revision ranges (segments) that are being received in parallel, or are waiting to be delivered. */
   segmentsMax: number;
   /** The maximum total size of the responses that are waiting to be delivered. */
   bytesMax: number;
@@ -70,7 +70,7 @@ export class SegmentQueue {
     return this.#segments.length;
   }
 
-  /** Returns the segment to open now; undefined when enough are open. */
+  /** Returns the next range of revisions (segment) for which to open a watch. Returns undefined if enough watches are open. */
   open(): Segment | undefined {
     const { segmentRevisions, bytesMax, tailRevisions } = this.#limits;
     if (this.#tailOpen) return undefined;
@@ -91,7 +91,10 @@ export class SegmentQueue {
     return segment;
   }
 
-  /** Accepts a response. Returns the watch ids that can be cancelled, because their segments are complete or were dropped. */
+  /**
+   * Adds a watch response to the queue. Returns the watch IDs that can be cancelled, because their revision ranges have arrived completely,
+   * or were dropped to save memory.
+   */
   receive(message: Buffer, peek: WatchPeek): number[] {
     const entry = this.#segments.find(({ segment }) => segment.watchId === peek.watchId && !segment.arrived);
     if (entry === undefined) return [];

@@ -44,7 +44,7 @@ export class SegmentedWatch {
   #silenceTimer: ResponseTimer | undefined;
   readonly #creating = new Set<number>();
   #created = false;
-  /** True while the sink is waiting for the rest of a revision. */
+  /** True while the receiver of the events (the sink) has only part of a revision, and is waiting for the rest. */
   #isSplit = false;
   #paused = false;
   #reading = false;
@@ -68,7 +68,10 @@ export class SegmentedWatch {
     return this.#queue.isTailOpen;
   }
 
-  /** Pauses the watch from the next response on. While paused, it delivers nothing, requests nothing and opens no segment. */
+  /**
+   * Pauses the watch, beginning with the next response. While the watch is paused, it delivers no events, reads no data, and creates no
+   * further watch IDs.
+   */
   pause(): void {
     this.#paused = true;
   }
@@ -78,7 +81,7 @@ export class SegmentedWatch {
     this.#deliver();
   }
 
-  /** Ends the watch as `aborted`; no row is delivered after this. */
+  /** Ends the watch with the outcome `aborted`. No event is delivered afterwards. */
   cancel(): void {
     this.#end({ kind: 'aborted' });
   }
@@ -103,7 +106,9 @@ export class SegmentedWatch {
     }
   }
 
-  /** Opens the segments allowed now, and continues reading unless a response is ready to deliver. */
+  /**
+   * Opens as many parallel watches (segments) as the limits allow. It then continues reading, unless a response is ready to be delivered.
+   */
   #openAndRead(): void {
     const call = this.#call;
     if (call === undefined || this.#ended || this.#paused || this.#delivering) return;
@@ -152,7 +157,8 @@ export class SegmentedWatch {
     this.#reading = false;
     this.#dataArrived();
     try {
-      // etcd writes the fields in the order of their numbers, so the first part names the watch id of all parts.
+      // A large response is read in parts. etcd writes the protobuf fields in the order of their numbers, so the watch ID is always in the
+      // first part.
       const peek = { ...peekWatchResponse(message, this.#begun), fragment: isPart };
       this.#begun = isPart ? peek : undefined;
       this.#note(peek);
@@ -183,7 +189,7 @@ export class SegmentedWatch {
 
   #refused(reason: string): void {
     const failure: CallStatus = { code: status.UNKNOWN, details: reason };
-    // If etcd rejected the token, this call drops it, so that the next watch logs in again.
+    // If etcd rejected the auth token, `watchNeedsLogin` drops that token, so that the next watch logs in again.
     this.#connection.watchNeedsLogin(failure);
     this.#end({ kind: 'error', error: this.#connection.failure(WATCH_METHOD, failure) });
   }

@@ -51,9 +51,10 @@ export interface WatchOptions extends Pick<MessageCallOptions, 'windowBytes' | '
 }
 
 /**
- * One watch, by default over all keys, on its own stream, with require-leader. At most one response is held in memory, because the next is
- * requested only after the sink has processed it. `pause` stops these requests, so HTTP/2 flow control pauses etcd. etcd keeps the events
- * in memory during a pause. So instead of a long pause, cancel the watch and resume from the last complete revision.
+ * A watch on its own gRPC stream, with etcd's require-leader option. By default it covers all keys. At most one response is held in memory,
+ * because the next response is requested only after the sink has processed the previous one. `pause` stops these requests, so HTTP/2 flow
+ * control pauses etcd. etcd keeps the events in memory during a pause. So instead of a long pause, cancel the watch and resume from the
+ * last complete revision.
  */
 export class Watch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -99,14 +100,14 @@ export class Watch {
     if (this.#readWanted) this.#readNext();
   }
 
-  /** Ends the watch as `aborted`; no row is delivered after this. */
+  /** Ends the watch with the outcome `aborted`. No event is delivered afterwards. */
   cancel(): void {
     this.#end({ kind: 'aborted' });
   }
 
   /**
-   * Requests a progress notification from etcd. Before etcd 3.4.25 and 3.5.8, the notification may arrive before the events of the
-   * revisions that it reports.
+   * Requests a progress notification from etcd. Before etcd 3.4.25 and 3.5.8, the notification may report a revision whose events have not
+   * been delivered yet.
    */
   requestProgress(): void {
     this.#call?.send(encodeWatchProgress());

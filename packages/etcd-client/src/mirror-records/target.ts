@@ -14,7 +14,7 @@ import {
 } from './checkpoint.ts';
 
 export interface TargetOptions {
-  /** Name of the mirror at the target. */
+  /** The name under which the mirror keeps its records in the target etcd. */
   name: string;
   signal?: AbortSignal | undefined;
   /** Stops retrying this long after the first failure. By default, retries never stop. */
@@ -53,7 +53,7 @@ export class MirrorTarget {
   #checkpointRevision = 0;
   #ordersRevision = 0;
   #othersRevision = 0;
-  /** The keys of transactions whose outcome is unknown. They are kept until the next successful write reports them. */
+  /** The keys of transactions whose outcome is unknown. They are kept until the next successful write passes them to `onWritten`. */
   readonly #unsure: Uint8Array[] = [];
 
   constructor(keys: EtcdKeys, options: TargetOptions) {
@@ -75,7 +75,7 @@ export class MirrorTarget {
     return this.#orders;
   }
 
-  /** Revision of the target at which the checkpoint was written. */
+  /** The revision of the target etcd at which the mirror last wrote its checkpoint (its position in the source). */
   get checkpointRevision(): number {
     return this.#checkpointRevision;
   }
@@ -93,7 +93,7 @@ export class MirrorTarget {
     return (await this.#retry(() => this.#keys.readTogether([checkpointKey(this.#options.name)]))).revision;
   }
 
-  /** Whether this process wrote the checkpoint that was last read. */
+  /** Whether this process, and not another mirror process, wrote the checkpoint that was last read from the target etcd. */
   get isOwn(): boolean {
     return this.#checkpoint?.writer === this.#writer;
   }
@@ -120,7 +120,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns whether another process has changed the instructions or the checkpoint since they were read. MUST NOT be called during a write.
+   * Returns whether another process has changed the mirror's two control keys since they were read. One has the operator's instructions,
+   * and the other the mirror's position (the checkpoint). MUST NOT be called during a write.
    */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
@@ -130,7 +131,10 @@ export class MirrorTarget {
     return at(position) !== this.#checkpointRevision || at(wanted) !== this.#ordersRevision;
   }
 
-  /** Whether another run of this mirror wrote the checkpoint since it was read. MUST NOT be called during a write. */
+  /**
+   * Returns whether another process of this mirror has recorded its position (the checkpoint) since this process read it. MUST NOT be
+   * called during a write.
+   */
   async isTakenOver(): Promise<boolean> {
     const key = checkpointKey(this.#options.name);
     const [found] = await this.#retry(() => this.#keys.read([key]));
@@ -146,7 +150,7 @@ export class MirrorTarget {
     return Buffer.from(value).includes(`"id":"${this.#id}"`);
   }
 
-  /** Writes changes and the position after them in one transaction. */
+  /** Writes changes to the target etcd. The same transaction updates the mirror's position in the source (the checkpoint). */
   async advance(writes: readonly KeyWrite[], next: NewCheckpoint): Promise<WriteOutcome> {
     const checkpoint: Checkpoint = { version: 1, ...next, givesSigns: true, id: this.#id, writer: this.#writer };
     const value = encodeRecord(checkpoint);
@@ -194,7 +198,10 @@ export class MirrorTarget {
     });
   }
 
-  /** Replaces the instructions if they are unchanged since they were read. With `isAtCheckpoint`, the checkpoint must be unchanged too. */
+  /**
+   * Replaces the operator's instructions to the mirror, unless they have changed since they were read. With `isAtCheckpoint`, the mirror's
+   * position (the checkpoint) must be unchanged too.
+   */
   async order(orders: Orders, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
     const key = ordersKey(this.#options.name);
     const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#ordersRevision }];
@@ -206,7 +213,10 @@ export class MirrorTarget {
     return 'done';
   }
 
-  /** Returns the checkpoint as it was when `order` wrote the instructions. Every later checkpoint takes those instructions into account. */
+  /**
+   * Returns the mirror's position (checkpoint) at the time when `order` stored the operator's instructions. From that position on, the
+   * mirror has followed those instructions.
+   */
   async checkpointAtOrder(): Promise<Checkpoint | undefined> {
     const key = checkpointKey(this.#options.name);
     for await (const page of this.#keys.scan(key, { revision: this.#ordersRevision })) {

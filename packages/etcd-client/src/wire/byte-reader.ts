@@ -81,7 +81,7 @@ export class ByteReader {
     for (let length = 0; length < VARINT_BYTES_MAX; length++) {
       if (this.position >= this.end) throw malformed('it ends inside a number');
       const byte = this.bytes[this.position++]!;
-      // 35 bits fit into `low` and 35 into `high` as exact doubles.
+      // Collect the first 35 bits of the varint in `low`, and the next 35 in `high`. A JavaScript number holds 35 bits exactly.
       if (length < 5) low += (byte & 0x7f) * 0x80 ** length;
       else high += (byte & 0x7f) * 0x80 ** (length - 5);
       if (byte < 0x80) return BigInt.asUintN(64, BigInt(low) + (BigInt(high) << 35n));
@@ -114,7 +114,7 @@ export class ByteReader {
     return this.view().toString('utf8');
   }
 
-  /** Skips a length and the bytes that it announces. */
+  /** Skips a length-delimited field: its length prefix, and then that many bytes. */
   skipBytesField(): void {
     const length = this.length();
     this.position += length;

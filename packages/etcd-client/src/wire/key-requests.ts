@@ -35,7 +35,9 @@ export interface KeyWrite {
  */
 const OPERATION_BYTES_MAX = 6 * FIELD_BYTES_MAX;
 
-/** Encodes a transaction that makes all writes, or none when a guard does not hold. */
+/**
+ * Encodes a transaction that makes all writes, provided that each key in `guards` is at its given revision. Otherwise it writes nothing.
+ */
 export function encodeGuardedWrites(guards: readonly KeyGuard[], writes: readonly KeyWrite[]): Buffer {
   let capacity = 0;
   for (const { key } of guards) capacity += key.length + OPERATION_BYTES_MAX;

@@ -21,7 +21,7 @@ export interface RangeAnswer {
   count: number;
 }
 
-/** Decodes a RangeResponse. The values are views into the answer. */
+/** Decodes a RangeResponse. The returned values are not copied, and point into `bytes`. */
 export function decodeRange(bytes: Buffer): RangeAnswer {
   const answer: RangeAnswer = { keys: [], more: false, count: 0 };
   forEachField(bytes, (field, reader) => {

@@ -18,7 +18,8 @@ export class RepeatedNumber {
     const known = this.#bytes;
     let equal = 0;
     while (equal < known.length && bytes[start + equal] === known[equal]) equal++;
-    // A varint marks its own end, so equal bytes mean an equal number.
+    // If the next bytes equal the cached bytes, they encode the cached number. The number cannot be longer, because a varint's last byte
+    // marks its end.
     if (equal === known.length && start + equal <= reader.end) {
       reader.position = start + equal;
     } else {

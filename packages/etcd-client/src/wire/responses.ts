@@ -23,7 +23,7 @@ export function decodeHeader(bytes: Buffer): ResponseHeader {
   return header;
 }
 
-/** The header of any response: field 1 in all of them. */
+/** Decodes the header of any etcd response. The header is field 1 in every response type. */
 export function decodeResponseHeader(bytes: Buffer): ResponseHeader {
   let header = NO_HEADER;
   forEachField(bytes, (field, reader) => {

@@ -2,7 +2,8 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { malformed, WIRE_BYTES, WIRE_FIXED32, WIRE_FIXED64, WIRE_VARINT } from './byte-reader.ts';
 
 /**
- * Receives the blobs of a snapshot in the pieces in which they arrived: `chunk` from `start` to `end`. Called synchronously and in order.
+ * Receives snapshot data (the `blob` fields of the responses) as it arrives from the network. The data is the bytes of `chunk` from `start`
+ * to `end`. The function is called synchronously and in order.
  */
 export type OnBlob = (chunk: Buffer, start: number, end: number) => void;
 
@@ -21,10 +22,10 @@ type Step = 'flag' | 'messageLength' | 'tag' | 'varint' | 'fieldLength';
  * only numbers are kept.
  */
 export class SnapshotScanner {
-  /** `remaining_bytes` and the size of the blob of the newest message. */
+  /** The field `remaining_bytes` of the newest SnapshotResponse. The next property has the size of that response's `blob`. */
   remainingBytes = -1;
   lastBlobBytes = 0;
-  /** Total of all blobs so far. */
+  /** The total bytes of snapshot data (`blob` fields) received so far. */
   blobBytes = 0;
   readonly #onBlob: OnBlob;
   readonly #messageBytesMax: number;

@@ -3,7 +3,10 @@ import { ByteReader, malformed } from './byte-reader.ts';
 import { RepeatedNumber } from './repeated-number.ts';
 import { decodeHeader, type ResponseHeader } from './responses.ts';
 
-/** Receives the rows of a watch: called synchronously, in order. Nothing is allocated per event. */
+/**
+ * Receives the events of a watch, in the form in which etcd stores them in bbolt (rows). It is called synchronously and in order. Nothing
+ * is allocated per event.
+ */
 export interface RowSink {
   /**
    * Called once per event. `value` is what etcd's bbolt bucket `key` stores for the event. For a PUT, that is the exact bytes of
@@ -54,7 +57,7 @@ const NOTHING = Buffer.alloc(0);
  */
 export class WatchScanner {
   readonly #sink: RowSink;
-  /** The caller sets this to stop delivering rows immediately, even in the middle of a response. */
+  /** The caller sets this to stop the delivery of events immediately, even in the middle of a response. */
   stopped = false;
   readonly #reader = new ByteReader(Buffer.alloc(0));
   readonly #value = new ByteSlice();
