@@ -35,9 +35,9 @@ export interface PluginOptions {
 }
 
 /**
- * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The Kubernetes client library can
- * also run plugins, but it passes them neither KUBERNETES_EXEC_INFO nor the terminal. It also starts the plugin separately for each waiting
- * request.
+ * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The Kubernetes client library's own
+ * support for plugins is not used, for two reasons. The library passes neither KUBERNETES_EXEC_INFO nor the terminal to the plugin, and it
+ * starts the plugin separately for each waiting request.
  */
 export class ExecPlugin {
   readonly #exec: ExecConfig;

@@ -64,7 +64,7 @@ export interface KubeContext {
   user: z.output<typeof userSchema>;
 }
 
-/** A kubeconfig as its YAML was parsed. */
+/** A kubeconfig file after YAML parsing, before its contents are validated. */
 export interface ParsedKubeconfig {
   path: string;
   content: unknown;

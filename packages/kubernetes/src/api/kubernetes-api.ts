@@ -96,8 +96,8 @@ export class KubernetesApi implements Disposable {
   }
 
   /**
-   * Connects with one context of a kubeconfig. This client retries requests while the API server is throttling. In contrast, a client from
-   * `connect` does not retry, because services use it to renew a Lease before a deadline.
+   * Connects with one context of a kubeconfig. The returned client retries requests while the API server is throttling. In contrast, a
+   * client from `connect` does not retry, because services use that client to renew a Lease, and must not miss the renewal deadline.
    */
   static async open(context: KubeContext, options: PluginOptions): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');
@@ -198,7 +198,7 @@ export class KubernetesApi implements Disposable {
       return await exchange(server + path, { ...options, signal: responseTimeout(TIMEOUT_MS) }, content);
     } catch (error) {
       if (error instanceof EtcdOpsError) throw error;
-      // An error about the proxy may contain its URL, so any password is removed.
+      // Remove any password from the error message, because an error about the proxy may quote the proxy's URL.
       const cause = (error instanceof Error ? error.message : String(error)).replaceAll(/\/\/[^\s/]*@/g, '//');
       throw new KubernetesError(0, `The API server does not answer: ${cause}`);
     }

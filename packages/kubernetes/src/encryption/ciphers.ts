@@ -63,9 +63,9 @@ function headerOf({ provider, name }: EncryptionKey): Buffer {
 }
 
 /**
- * Encrypts a value as an API server does. The nonce is a keyed hash of the object's etcd key and content, as in SIV cipher modes. Different
- * values therefore get different nonces, but encrypting the same value again gives the same bytes. So planning an undelete twice gives
- * identical plans.
+ * Encrypts a value as an API server does, except that the nonce is not random. The nonce is a keyed hash of the object's etcd key and
+ * content, as in SIV cipher modes. Different values therefore get different nonces, but encrypting the same value again gives the same
+ * bytes. This ensures that planning the same undelete twice gives identical writes.
  */
 export function encryptValue(key: EncryptionKey, path: Uint8Array, plain: Uint8Array): Buffer {
   const { secret } = key;

@@ -34,7 +34,7 @@ export class EncryptionConfig {
   readonly #keys = new Map<string, EncryptionKey>();
   /** The transformer for new writes, by `resource.group`, such as `secrets.` or `*.apps`. */
   readonly #writers = new Map<string, Transformer>();
-  /** The path of the file, if it was detected on the host instead of being specified by the user. */
+  /** The path of the EncryptionConfiguration file, if etcd-ops found the file on this host and the user did not specify it. */
   readonly foundAt: string | undefined;
 
   constructor(files: readonly (readonly EncryptionRule[])[], foundAt?: string) {
@@ -49,7 +49,7 @@ export class EncryptionConfig {
     }
   }
 
-  /** Whether the files contain a local key. It is false if they list only `identity` and KMS plugins. */
+  /** Whether the EncryptionConfiguration files contain any encryption key. It is false if they list only `identity` and KMS plugins. */
   get hasKeys(): boolean {
     return this.#keys.size > 0;
   }

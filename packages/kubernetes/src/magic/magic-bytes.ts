@@ -1,4 +1,4 @@
-/** An API server begins a built-in object with these bytes. */
+/** The first bytes of an object that the API server stores as protobuf, which is the encoding of built-in kinds. */
 export const PROTOBUF_MAGIC = Buffer.from('k8s\0');
 /** An object in CBOR begins with the tag "self-described CBOR" (RFC 8949). */
 export const CBOR_MAGIC = Buffer.of(0xd9, 0xd9, 0xf7);

@@ -3,7 +3,7 @@ import type { JsonValue } from './stored-object.ts';
 
 /** The tag "self-described CBOR", with which an API server begins each value (k8s.io/apimachinery, runtime/serializer/cbor). */
 const MAGIC = [0xd9, 0xd9, 0xf7];
-/** Maximum nesting depth, the same as for JSON, because callers process the result recursively. */
+/** Maximum nesting depth, which is the same as for JSON. A limit is needed because callers process the result recursively. */
 const DEPTH_MAX = 1_000;
 
 export function isCbor(value: Uint8Array): boolean {

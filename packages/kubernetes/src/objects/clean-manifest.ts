@@ -63,7 +63,10 @@ interface Cleaning {
   manifest: JsonObject;
   metadata: JsonObject;
   spec: JsonObject;
-  /** Returns whether a client set the field. Values that the server allocates have no field manager. */
+  /**
+   * Returns whether a client set the field explicitly. This is read from `managedFields`: a value that the API server allocated has no
+   * field manager.
+   */
   isChosen: (field: string) => boolean;
 }
 

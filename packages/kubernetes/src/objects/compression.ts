@@ -36,8 +36,8 @@ export function decompress(value: Uint8Array): Buffer | LocalizedText {
     return refusal({ en: `has the unknown algorithm ${algorithm}`, zh: `使用了未知的算法 ${algorithm}` });
   }
   const content = algorithm === STORED ? body : inflate(body);
-  // Reject a value that was compressed twice, because an API server decompresses only once. etcd-ops may pass a value through this function
-  // several times. Without this check, it would accept a value that the API server cannot read.
+  // Reject a value that was compressed twice. An API server decompresses only once, so it cannot read such a value. etcd-ops may pass a
+  // value through this function several times, and would otherwise wrongly treat the value as valid.
   return Buffer.isBuffer(content) && isCompressed(content)
     ? refusal({ en: 'holds another compressed value', zh: '内又嵌套了压缩值' })
     : content;
@@ -49,7 +49,7 @@ export function withoutCompression(value: Uint8Array): Buffer {
   return Buffer.isBuffer(content) ? content : asBuffer(value);
 }
 
-/** Decompresses the body of a frame, which is the content's length as an unpadded varint, followed by raw DEFLATE data. */
+/** Decompresses the body of a compressed value. The body is the uncompressed length as an unpadded varint, followed by raw DEFLATE data. */
 function inflate(body: Buffer): Buffer | LocalizedText {
   const last = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
   if (last === -1 || body[last] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });

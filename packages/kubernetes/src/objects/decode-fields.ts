@@ -5,7 +5,10 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /** Maximum nesting depth. The deepest built-in type has 14 levels, so only a damaged value exceeds this limit. */
 const DEPTH_MAX = 64;
-/** Maximum number of fields. It limits the memory that a damaged or malicious value can use, since every two bytes can become an object. */
+/**
+ * Maximum number of protobuf fields in one object. It limits the memory that a damaged or malicious value can use, because every two bytes
+ * of input can be decoded into a separate JavaScript object.
+ */
 const FIELDS_MAX = 1_000_000;
 const UNKNOWN_FIELDS_NAMED_MAX = 100;
 
@@ -77,7 +80,7 @@ function readField(
   else if (shape === 'map') {
     const [name, value] = readEntry(scanner.takeBytes(), field.type, inside);
     const map = (object[jsonName] ??= {}) as JsonObject;
-    // A plain assignment would not work, because `__proto__` is a valid label name.
+    // Use `defineProperty`, because `__proto__` is a valid label name, and a plain assignment would not create a property with that name.
     Object.defineProperty(map, name, { value, enumerable: true, configurable: true, writable: true });
   } else {
     const value = readValue(scanner, field.type, inside);

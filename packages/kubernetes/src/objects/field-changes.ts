@@ -61,7 +61,7 @@ function listItemName(item: JsonValue): string | undefined {
     : undefined;
 }
 
-/** Returns the value of a name and value pair such as `{ name: DB_POOL, value: "40" }`, so that the pair is compared as one setting. */
+/** Returns only the value of a list item such as `{ name: DB_POOL, value: "40" }`, so that the item is compared as a single setting. */
 function valueOf(item: JsonValue): JsonValue {
   if (listItemName(item) === undefined) return item;
   const { name: _, ...rest } = item as JsonObject;

@@ -4,12 +4,12 @@ import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /**
- * The maximum time by which a managedFields entry may precede the capture of a write. An older entry is not attributed to that write. The
- * margin allows for capture lag and clock skew.
+ * A managedFields entry is attributed to a write only if the entry's timestamp is at most this much earlier than the time at which etcd-ops
+ * captured the write. The margin allows for capture lag and clock skew.
  */
 const CAPTURE_DELAY_MS_MAX = 300_000;
 
-/** What is known about a write in addition to its object. */
+/** What is known about an etcd write, apart from the Kubernetes object that was written. */
 interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
   /** The uid of the previous version of the key, even if that version was deleted. */
   earlierUid: string | undefined;
@@ -46,8 +46,8 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   const [owner, ...others] = entries.filter(owns);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
-  // The field may have a new owner whose managedFields entry has an old timestamp. That means that an old version of the object was written
-  // back, so this owner did not make the write.
+  // Check whether the field has a new owner although that owner's managedFields entry has an old timestamp. If so, an old version of the
+  // object was written back, and this owner did not make the write.
   const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
   return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
     ? [managerName(owner)]
@@ -58,7 +58,7 @@ export function uidOf(object: JsonObject): string | undefined {
   return textIn(fieldAt(object, 'metadata', 'uid')) || undefined;
 }
 
-/** Returns NaN for an entry without a time, which is neither older nor newer than anything. */
+/** Returns the timestamp of a managedFields entry. For an entry without one it returns NaN, for which every comparison is false. */
 function timeOf(entry: JsonObject): number {
   return Date.parse(textIn(entry['time']));
 }

@@ -30,9 +30,10 @@ export interface MessageType {
 const GROUPS: Readonly<Record<string, string>> = table.groups;
 const MESSAGES = new Map(Object.entries(table.messages));
 /**
- * The highest field number of each message whose last field was removed from Kubernetes. Without this list, a removed field would look like
- * a new, unknown field. Older API servers wrote these fields in every object, even when the fields were empty. For example, each
- * NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
+ * For each message whose highest-numbered field was removed from Kubernetes, this table has the number of that field. Without the table,
+ * the removed field would look like a new, unknown field. Older API servers wrote these fields in every object, even when the fields were
+ * empty. For example, each NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases
+ * from 1.9 on.
  */
 const REMOVED_LAST: Readonly<Record<string, number>> = {
   'core.v1.EphemeralVolumeSource': 2,
@@ -49,7 +50,7 @@ const parsed = new Map<string, MessageType>();
 const FIELD = /^(\d+)([*%]?)(\^?)(\??)(!?)(.+):([\w.]+)$/;
 const SHAPES = { '': 'one', '*': 'list', '%': 'map' } as const;
 
-/** Name of the message of a kind; undefined when this version does not know it. */
+/** Returns the name of the protobuf message for a Kubernetes kind, or undefined if this version of etcd-ops does not know the kind. */
 export function messageOfKind(apiVersion: string, kind: string): string | undefined {
   const group = Object.hasOwn(GROUPS, apiVersion) ? GROUPS[apiVersion] : undefined;
   const name = `${group}.${kind}`;

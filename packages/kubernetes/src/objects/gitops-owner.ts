@@ -15,8 +15,8 @@ const FLUX_KINDS = [
   { group: 'kustomize.toolkit.fluxcd.io', kind: 'kustomization', manager: 'kustomize-controller' },
 ];
 /**
- * Matches the owner names that are accepted from labels and annotations. The names are restricted because anyone who can edit the object
- * controls them, and they are printed as part of a shell command.
+ * Matches the names of GitOps resources that are accepted from an object's labels and annotations. Only safe characters are allowed,
+ * because the name is printed as part of a shell command, and anyone who can edit the object can choose the name.
  */
 const NAME = /^[a-z0-9][\w.-]{0,320}$/i;
 

@@ -43,7 +43,7 @@ export function releaseNameOf(stored: StoredObject): string {
   return annotation(stored, 'meta.helm.sh/release-name');
 }
 
-/** Returns whether the object is a hook that `helm uninstall` creates. Hooks do not name their release. */
+/** Returns whether the object is a Helm hook that `helm uninstall` creates. A hook's metadata does not say to which release it belongs. */
 export function isDeleteHook(stored: StoredObject): boolean {
   return /\b(pre|post)-delete\b/.test(annotation(stored, 'helm.sh/hook'));
 }

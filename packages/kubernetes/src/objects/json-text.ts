@@ -1,6 +1,6 @@
 import type { JsonValue } from './stored-object.ts';
 
-/** Maximum nesting depth, which no real object reaches. It is needed because callers process the result recursively. */
+/** Maximum nesting depth, which no real object reaches. A limit is needed because callers process the result recursively. */
 const DEPTH_MAX = 1_000;
 
 interface NumberContext {
@@ -11,7 +11,7 @@ interface NumberContext {
 export function parseJson(bytes: Uint8Array): JsonValue {
   checkDepth(bytes);
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-  // A reviver is slow, so it is used only if the text may contain such a large number.
+  // A `JSON.parse` reviver is slow, so use one only if the text may contain an integer beyond 2^53.
   if (!/\d{16}/.test(text)) return JSON.parse(text) as JsonValue;
   const keepExact = (_name: string, value: unknown, context?: NumberContext): unknown => {
     if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;

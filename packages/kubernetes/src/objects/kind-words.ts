@@ -27,8 +27,8 @@ export const KINDS_OF_ALL: readonly string[] = [
 ];
 
 /**
- * Matches an API version, which is ignored because an object is stored only once for all versions. Source: ParseResourceArg of
- * k8s.io/apimachinery.
+ * Matches the API version in a resource type such as `Deployment.v1.apps`. The version is ignored, because etcd stores an object only once
+ * for all versions. Source: ParseResourceArg of k8s.io/apimachinery.
  */
 const VERSION = /^v\d+(?:(?:alpha|beta)\d+)?(?:\.|$)/;
 

@@ -6,8 +6,8 @@ import type { JsonObject } from './stored-object.ts';
 
 const FIELDS_MAX = 10;
 /**
- * The size limit of the cache of previous values. When the limit is exceeded, the cache is cleared, and the next change of each object gets
- * no `ChangeNote`.
+ * The size limit of the cache of each object's previous value. When the limit is exceeded, the cache is cleared. The next change of each
+ * object is then listed without its changed fields and field managers (`ChangeNote`).
  */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
 /**
@@ -15,7 +15,7 @@ const HELD_BYTES_MAX = 256 * 1024 * 1024;
  * undelete.
  */
 const UIDS_MAX = 100_000;
-/** Metadata fields that change as a side effect of other changes. */
+/** Metadata fields that change as a side effect whenever other fields change. */
 const BYPRODUCTS =
   /^metadata\.(?:generation$|resourceVersion$|annotations\.kubectl\.kubernetes\.io\/last-applied-conf)/;
 
@@ -135,8 +135,9 @@ class LastObjects {
   }
 
   /**
-   * Adds values from `earlierObjects` for the keys that are not in this cache. A key that has since been deleted gets its old value back.
-   * That is harmless, because the next write of that key is a creation, for which no previous value is looked up.
+   * Fills in the keys that are missing from this cache with their values from `earlierObjects`. This also gives a key that has since been
+   * deleted its old value back. That is harmless, because the next write of that key creates it, and no previous value is looked up for a
+   * creation.
    */
   fallBackOn(earlierObjects: LastObjects): void {
     for (const [name, value] of earlierObjects.#values) {

@@ -26,7 +26,7 @@ export function normalPrefix(prefix: string): string {
  * Parses the etcd key of a Kubernetes object. Built-in kinds use `/registry/<resource>/[<namespace>/]<name>`, and other API groups use
  * `/registry/<group>/<plural>/[<namespace>/]<name>`.
  * @param prefix The registry prefix, normalized by {@link normalPrefix}.
- * @returns undefined for keys that hold no object, such as `/registry/masterleases/10.0.0.1`, which is not of this form.
+ * @returns undefined for a key that holds no Kubernetes object, such as `/registry/masterleases/10.0.0.1`.
  */
 export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): ObjectLocation | undefined {
   if (!key.startsWith(`${prefix}/`)) return undefined;

@@ -44,7 +44,7 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
  */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {
   const bytes = withoutCompression(value);
-  // Protobuf values begin with `k8s\0` and contain no field names, so they are always scanned.
+  // Always scan a protobuf value, which begins with `k8s\0`. Searching it for the text would not work, because protobuf has no field names.
   const mayHave = bytes[3] === 0 || bytes.includes('deletionTimestamp');
   return mayHave && readLifecycle(bytes)?.isBeingDeleted === true;
 }

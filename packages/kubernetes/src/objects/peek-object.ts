@@ -1,6 +1,6 @@
 /**
- * Fast checks of stored values. They run for every captured change, so they allocate memory only for compressed values. Each function reads
- * `bytes` from `start` to `end`.
+ * Fast checks of the Kubernetes objects in etcd values. The checks run for every captured change, so they avoid allocating memory, except
+ * for compressed values. Each function reads `bytes` from `start` to `end`.
  */
 import { CBOR_MAGIC, FRAME_MAGIC, PROTOBUF_MAGIC } from '../magic/magic-bytes.ts';
 import { withoutCompression } from './compression.ts';
@@ -51,7 +51,8 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
   }
   if (form !== 'protobuf') return form === 'text' && bytes.subarray(start, end).includes(FIELD_NAME);
   let [at, limit, depth] = [start + PROTOBUF_MAGIC.length, end, 0];
-  // This scan can be simple, because Kubernetes writes protobuf fields in ascending order, and all fields on the path have one-byte tags.
+  // A simple forward scan finds the deletionTimestamp. Kubernetes writes protobuf fields in ascending order, and the deletionTimestamp and
+  // the fields that enclose it all have one-byte tags.
   while (at < limit) {
     const tag = bytes[at++]!;
     let number = 0;

@@ -1,14 +1,16 @@
 /**
- * Reads and changes the reclaim policies under which Kubernetes erases data. A VolumeSnapshotContent relates to its VolumeSnapshot as a
- * volume does to its claim, so in this file "volume" and "claim" also cover those two kinds.
+ * Reads and changes the reclaim policies under which Kubernetes erases the data of a PersistentVolume when its PersistentVolumeClaim is
+ * deleted. A VolumeSnapshotContent and its VolumeSnapshot work the same way, so in this file "volume" and "claim" also cover those two
+ * kinds.
  */
 import { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
 import type { JsonObject } from './stored-object.ts';
 
 /**
- * To "keep" a volume is to switch its reclaim policy to Retain, so that its disk survives the deletion of its claim. This annotation
- * records the original policy, so that any later run can restore it.
+ * The annotation that records a PersistentVolume's original reclaim policy, so that a later run of etcd-ops can restore that policy.
+ * etcd-ops switches the policy to Retain so that the disk survives the deletion of its PersistentVolumeClaim. In this code, that is called
+ * keeping the volume.
  */
 export const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
 /**
@@ -22,7 +24,7 @@ const ERASING = ['Delete', 'Recycle'];
 
 const SNAPSHOTS = 'snapshot.storage.k8s.io';
 /**
- * The names that differ between PersistentVolumes and VolumeSnapshotContents. They are two field names in the spec, two etcd key folders,
+ * The names for a PersistentVolume that differ from those for a VolumeSnapshotContent: two field names in the spec, two etcd key prefixes,
  * and the resource name for kubectl (`word`).
  */
 const VOLUME_NAMES = {

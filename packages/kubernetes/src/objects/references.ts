@@ -33,15 +33,15 @@ const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]
   Deployment: inTemplate,
   DaemonSet: inTemplate,
   ReplicationController: inTemplate,
-  // Ignore the references of a ReplicaSet with zero replicas. It is only an old revision of a Deployment, and its references may be long
-  // obsolete.
+  // Ignore the references of a ReplicaSet with zero replicas. Such a ReplicaSet is only an old revision of a Deployment, and the objects
+  // that it refers to may have been deleted long ago.
   ReplicaSet: (set) => (fieldAt(set, 'spec', 'replicas') === 0 ? [] : inTemplate(set)),
   Job: inTemplate,
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
   StatefulSet: (set) => [
     ...inTemplate(set),
-    // Treat the StorageClasses in the claim templates as optional dependencies. The claims usually exist already, and each claim's own
-    // StorageClass is checked separately.
+    // Treat the StorageClasses in a StatefulSet's `volumeClaimTemplates` as optional dependencies. The PersistentVolumeClaims usually exist
+    // already, and the StorageClass of each existing claim is checked separately.
     ...objectsIn(fieldAt(set, 'spec', 'volumeClaimTemplates')).map((one) => ({ ...inClaim(one), isOptional: true })),
   ],
   PersistentVolumeClaim: (claim) => [inClaim(claim)],

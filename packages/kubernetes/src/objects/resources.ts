@@ -11,7 +11,7 @@ export interface StoredResource {
   groups: readonly string[];
 }
 
-/** Resources whose path is not their plural (SpecialDefaultResourcePrefixes in kubernetes/pkg/kubeapiserver). */
+/** The resources whose path in etcd differs from their plural name (SpecialDefaultResourcePrefixes in kubernetes/pkg/kubeapiserver). */
 const SPECIAL_PATHS: Readonly<Record<string, string>> = {
   replicationcontrollers: 'controllers',
   endpoints: 'services/endpoints',
@@ -78,7 +78,7 @@ export function resourceAt(path: string): StoredResource | undefined {
   return BY_PATH.get(path);
 }
 
-/** Built-in resource by its plural: `services`. */
+/** Returns the built-in resource with this plural name, such as `services`. */
 export function resourceNamed(plural: string): StoredResource | undefined {
   return BY_PLURAL.get(plural);
 }

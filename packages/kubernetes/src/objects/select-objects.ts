@@ -14,7 +14,7 @@ export interface ObjectSelection {
   names?: readonly string[] | undefined;
   /** Restricts the selection to these etcd keys. The caller computes them from a label selector. */
   keys?: ReadonlySet<string> | undefined;
-  /** Default `/registry`. */
+  /** The API server's key prefixes in etcd. The default is `/registry`. */
   registryPrefixes?: readonly string[] | undefined;
   /** Also selects the Namespace objects of `namespaces`, although they are cluster-scoped. */
   withNamespaceObjects?: boolean;
@@ -68,7 +68,10 @@ function isOfKind(object: ObjectLocation, { plurals, builtIn, group, name }: Kin
   return object.kind === undefined && plurals.includes(object.plural) && (group ?? object.group) === object.group;
 }
 
-/** Returns the key prefixes to scan. A custom kind without a group needs the whole registry, because its keys begin with the group. */
+/**
+ * Returns the etcd key prefixes to scan. The keys of a custom resource begin with its API group. So if the user named a custom kind without
+ * its group, all keys under the API server's prefix must be scanned.
+ */
 function prefixesOf(registry: string, kinds: readonly KindMatcher[] | undefined, withNamespaces: boolean): string[] {
   const paths = kinds?.map(({ builtIn, group }) => builtIn?.path ?? (group === '' ? undefined : group));
   if (paths === undefined || paths.includes(undefined)) return [`${registry}/`];

@@ -1,7 +1,7 @@
 import { prefixRange, type KeySelection } from '@etcd-ops/core';
 import type { ObjectSelector } from './select-objects.ts';
 
-/** The keys of selected Kubernetes objects. */
+/** Converts a selection of Kubernetes objects to a selection of their etcd keys. */
 export function selectionOfObjects(selector: ObjectSelector): KeySelection {
   return {
     ranges: selector.prefixes.map((prefix) => prefixRange(Buffer.from(prefix))),

@@ -22,8 +22,8 @@ export function toServedVersion(object: JsonObject): JsonObject {
 }
 
 /**
- * Converts a CRD from v1beta1 to v1. v1beta1 has the settings that all versions share at the top level, and v1 repeats them in each
- * version. Source: k8s.io/apiextensions-apiserver, v1/conversion.go.
+ * Converts a CRD from v1beta1 to v1. In v1beta1, the settings that all of the CRD's versions share are at the top level of the spec. In v1,
+ * they are repeated in each version. Source: k8s.io/apiextensions-apiserver, v1/conversion.go.
  */
 function convertDefinition(spec: JsonObject): void {
   const shared = {

@@ -24,8 +24,8 @@ export function claimKeysOf(location: ObjectLocation, object: JsonObject): strin
 }
 
 /**
- * Returns the name of the pod whose deletion will also delete this StatefulSet claim. On a scale-down with `whenScaled: Delete`, the
- * controller makes each surplus pod the owner of its claims (`updateClaimOwnerRefForSetAndPod`).
+ * Returns the name of the pod whose deletion will also delete this PersistentVolumeClaim. When a StatefulSet with `whenScaled: Delete` is
+ * scaled down, its controller makes each surplus pod the owner of that pod's claims (`updateClaimOwnerRefForSetAndPod`).
  */
 export function condemningPodOf(claim: JsonObject): string | undefined {
   const [owner, ...others] = factsOf(claim).owners;

@@ -16,7 +16,7 @@ export interface ApiServerOptions {
   /** The server's certificate and key in PEM format. The certificate must be valid for 127.0.0.1. */
   tls: { certificate: string; key: string };
   language: keyof LocalizedText;
-  /** Receives the warnings for watch requests, because programs such as k9s do not show them. */
+  /** Receives the warnings for watch requests. They need a separate route to the user, because programs such as k9s do not show them. */
   onWatchWarning?: (warning: LocalizedText) => void;
 }
 
@@ -97,8 +97,8 @@ function send(response: ServerResponse, answer: ApiAnswer, language: keyof Local
 }
 
 /**
- * Formats a Warning header. Clients print warnings with code 299 (RFC 7234) and read them as UTF-8, whereas Node writes one byte for each
- * character.
+ * Formats an HTTP Warning header with code 299 (RFC 7234), which Kubernetes clients print. The text is converted to UTF-8 bytes first,
+ * because clients read the header as UTF-8, but Node writes one byte for each character.
  */
 function warningHeader(text: string): string {
   return Buffer.from(`299 - ${JSON.stringify(text.replaceAll(/\p{Cc}/gu, ' '))}`).toString('latin1');

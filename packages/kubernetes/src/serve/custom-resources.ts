@@ -54,8 +54,8 @@ function constant<Value>(value: Value): () => Value {
 }
 
 /**
- * Returns a function that converts a custom resource to this version. Without a webhook, the versions of a kind differ only in
- * `apiVersion`.
+ * Returns a function that converts a custom resource to the given API version. If the CRD has no conversion webhook, its versions differ
+ * only in the field `apiVersion`.
  */
 function converterTo(apiVersion: string, needsWebhook: boolean): ServedResource['convert'] {
   return (object) =>

@@ -152,7 +152,8 @@ export class MomentApi {
     const limit = Number(query.get('limit'));
     const items: string[] = [];
     for await (const entry of selectEntries(this.#moment.objects, collection, omissions)) {
-      // A full page always gets a `continue` token. The last page may therefore be empty, which the Kubernetes API allows.
+      // Add a `continue` token to every full page, without checking whether more objects follow. The last page may therefore be empty,
+      // which the Kubernetes API allows.
       if (items.push(form.item(entry)) === limit) {
         return form.list(items, { resourceVersion, continue: continueToken(entry.path) });
       }

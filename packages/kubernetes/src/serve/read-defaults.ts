@@ -1,7 +1,7 @@
 import { objectIn, textIn } from '../objects/object-facts.ts';
 import type { JsonObject, JsonValue } from '../objects/stored-object.ts';
 
-/** The default values from an OpenAPI schema, as a tree that has only the fields which contain a default. */
+/** The default values from an OpenAPI schema, as a tree of fields. Branches without any default are omitted. */
 export interface Defaults {
   value: JsonValue | undefined;
   properties: [name: string, Defaults][];

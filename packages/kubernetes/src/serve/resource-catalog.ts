@@ -15,7 +15,7 @@ export class ResourceCatalog {
     this.#objects = objects;
   }
 
-  /** Returns the resources for discovery, and the definitions that cannot be read. */
+  /** Returns the resources to list in API discovery, and the CRDs that are omitted because they cannot be read. */
   async announced(): Promise<{ resources: ServedResource[]; omissions: Omissions }> {
     const { resources, omissions } = await this.#readCustom();
     return { resources: [...(await this.#readBuiltIn()), ...resources].filter((one) => one.isAnnounced), omissions };

@@ -21,7 +21,7 @@ export interface ServedResource {
   isAnnounced: boolean;
   /** The path of the objects under the registry prefix, such as `services/specs`. */
   path: string;
-  /** The fields that a selector may name besides the name and the namespace. They are read from the stored object. */
+  /** The fields that a field selector may use in addition to the name and the namespace. Their values are read from the stored object. */
   fields: SelectableFields;
   /** The schema's defaults for each version in which an object may be stored. Only custom kinds have them. */
   defaults?: ReadonlyMap<string, Defaults | undefined>;

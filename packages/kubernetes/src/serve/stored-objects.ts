@@ -8,7 +8,7 @@ import { fillPhase } from './read-defaults.ts';
 /** Read access to the keys of a cluster at one point in time in its backups. */
 export type MomentKeys = Pick<Moment, 'get' | 'keys' | 'range'>;
 
-/** A key below the registry, with its object or the reason why it cannot be read. */
+/** An etcd key under the API server's prefix, with either its decoded object or the reason why the object cannot be read. */
 export type Entry = { path: string } & ({ object: JsonObject } | { problem: LocalizedText });
 
 /**
@@ -38,7 +38,7 @@ export class StoredObjects {
     for await (const pair of this.#moment.range({ ...range, from })) yield this.#decode(pair);
   }
 
-  /** Returns the rest of each path that begins with `prefix`. Reads no values. */
+  /** Returns the paths of all objects that begin with `prefix`, with that prefix removed. No values are read. */
   async names(prefix: string): Promise<string[]> {
     const start = this.#keyOf(prefix);
     const names: string[] = [];

@@ -23,7 +23,7 @@ const PLAIN: Columns = { 'Created At': { cell: text('metadata.creationTimestamp'
 export function builtInTable(kind: string): ObjectTable {
   const table = tableOf(Object.entries(BUILT_IN[kind] ?? PLAIN).map(([name, column]) => [name, specOf(column)]));
   if (kind !== 'HorizontalPodAutoscaler') return table;
-  // Older clusters store autoscaling/v1, which has no list of metrics.
+  // Convert the autoscaler to autoscaling/v2 first. Older clusters store autoscaling/v1, which has no list of metrics.
   return { ...table, cells: (object, nowMs) => table.cells(convertObject(object, 'autoscaling/v2').object, nowMs) };
 }
 
