@@ -66,7 +66,7 @@ export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Bina
 
 /**
  * Returns the path of the newest installed program that matches `version`, such as `3.5` or `3.5.16`. Without `version`, all versions
- * match. Returns undefined if there is no match. Tests then skip with the reason from `missingBinary`.
+ * match. Returns undefined if there is no match. A test that needs the program is then skipped, with the message from `missingBinary`.
  */
 export function findBinary(name: BinaryName, version?: string): string | undefined {
   return newestBinary(name, version)?.path;
@@ -79,7 +79,7 @@ export function newestBinary(name: BinaryName, version?: string): Binary | undef
   );
 }
 
-/** Returns the reason for skipping a test. */
+/** Returns the message with which a test is skipped because a program is not installed. */
 export function missingBinary(name: BinaryName, version?: string): string {
   return `no ${name}${version === undefined ? '' : ` ${version}`} below ${toolsDirectory()} or on PATH`;
 }

@@ -6,11 +6,11 @@ const CHEAP_ATTEMPT_MS = 0.5;
 const SHARE_OF_WAIT = 0.2;
 
 export interface EventuallyOptions {
-  /** The timeout, by default 60 s. That is long enough for a busy machine, and a long timeout only delays the report of a failure. */
+  /** The timeout, by default 60 s, which is enough for a busy machine. A long timeout does not slow down a test that passes. */
   timeoutMs?: number;
   /**
-   * The pause between two attempts. After a slow attempt, the pause is as long as the attempt took, up to half a second. The default is 20
-   * ms at first. It grows to half a second if the attempts do I/O and keep failing.
+   * The pause between two attempts. The default is 20 ms at first, and grows to half a second if the attempts do I/O and keep failing.
+   * After a slow attempt, the pause is extended to the duration of that attempt, up to half a second.
    */
   intervalMs?: number;
 }

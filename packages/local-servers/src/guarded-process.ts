@@ -5,8 +5,8 @@ import { Socket } from 'node:net';
 const LOG_BYTES_MAX = 64 * 1024;
 
 /**
- * A watchdog script that reads the lines `add PID` and `del PID`. Its input ends when this process exits for any reason, and the script
- * then kills the remaining processes.
+ * A watchdog script that keeps a list of server processes, which it updates from the input lines `add PID` and `del PID`. When this process
+ * exits for any reason, the script's input ends, and the script kills the processes that are still in the list.
  */
 const WATCHDOG_SCRIPT = `trap '' INT TERM HUP
 pids=' '
@@ -27,7 +27,7 @@ export interface GuardedProcess {
   /** Sends SIGTERM, then SIGKILL if it does not end within `graceMs` (default 5 s). */
   stop(graceMs?: number): Promise<void>;
   kill(): Promise<void>;
-  /** The last 64 KiB of its stdout and stderr. */
+  /** Returns the last 64 KiB of the process's stdout and stderr. */
   log(): string;
 }
 
@@ -66,7 +66,8 @@ export async function spawnGuarded(
       resolve({ code, signal });
     });
   });
-  // A server that was not stopped must not keep the test process running: the watchdog ends it.
+  // Do not let a running server keep this process alive. If the server is never stopped, the watchdog script kills it when this process
+  // exits.
   child.unref();
   unreference(child.stdout, child.stderr);
 
