@@ -7,15 +7,13 @@ import { periodMsSchema } from './tasks/task-base.ts';
  * The name of a secondary store to which backups are copied. Its characters are restricted, because the name appears in NATS subjects, IDs
  * and terminal output.
  */
-export const destinationNameSchema = z
-  .string()
-  .regex(
-    /^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$/,
-    rule({
-      en: 'must be up to 40 letters, digits, dashes and underscores',
-      zh: '最多 40 个字母、数字、短横线和下划线',
-    }),
-  );
+export const destinationNameSchema = z.string().regex(
+  /^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$/,
+  rule({
+    en: 'must be up to 40 letters, digits, dashes and underscores',
+    zh: '最多 40 个字母、数字、短横线和下划线',
+  }),
+);
 
 /**
  * A copy destination, which is a secondary store of a cluster. An object in the primary store is copied to the destination if the
