@@ -35,7 +35,7 @@ export interface StartEtcdOptions {
    */
   fsync?: boolean;
   tls?: EtcdTls;
-  /** Default 30 s. */
+  /** How long to wait until etcd is ready. The default is 30 s. */
   readyTimeoutMs?: number;
 }
 

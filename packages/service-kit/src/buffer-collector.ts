@@ -8,7 +8,7 @@ export interface BufferCollectorOptions {
    * nothing.
    */
   collect?: (() => unknown) | undefined;
-  /** Collects young objects only, which is much cheaper and is tried first. */
+  /** Runs a garbage collection of V8's young generation only. This is much cheaper than a full collection, and is tried first. */
   collectYoung?: () => unknown;
   /** Returns the bytes that buffers currently use, including garbage. */
   bufferBytes?: () => number;
@@ -22,8 +22,8 @@ export interface BufferCollectorOptions {
 }
 
 /**
- * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. A limit in wall time would not work on a busy machine:
- * it would delay the collections while the process keeps allocating buffers.
+ * Full garbage collections may use at most 1/TIME_SHARE of the process's CPU time. The limit is in CPU time, because a limit in wall time
+ * would delay collections on a busy machine while the process keeps allocating buffers.
  */
 const TIME_SHARE = 5;
 /** If the buffer memory changes faster than this, buffers are in heavy use. */

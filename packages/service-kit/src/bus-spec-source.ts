@@ -35,8 +35,8 @@ export function busSpecSource(bus: Bus): SpecSource {
   };
   return {
     async list() {
-      // Also read the keys that have disappeared, so that their remembered revisions are cleared. A recreated bucket starts with lower
-      // revisions, and its changes would otherwise be ignored.
+      // Also read the keys that have disappeared from the bucket, which clears the revisions remembered for them. If the bucket is
+      // recreated, its revisions start lower than the remembered ones, and its changes would otherwise be ignored.
       const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
       const found = await fetchAll([...keys], read, BUS_READS);
       return new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));

@@ -11,8 +11,8 @@ export interface ClusterJobsOptions {
   logger: Logger;
   signal: AbortSignal;
   /**
-   * The job for one cluster. The job keeps the same spec while it runs. When the spec changes, the job is aborted, and is started again
-   * with the new spec once it has ended.
+   * The job for one cluster. It receives the cluster's configuration (spec), which stays fixed while the job runs. When the configuration
+   * changes, the job is aborted. Once it has ended, it is started again with the new configuration.
    */
   job: (spec: ClusterSpec, signal: AbortSignal) => Promise<void>;
   /** Selects the clusters for this process. By default, all clusters are selected. */

@@ -21,7 +21,10 @@ export interface SpecSource {
 
 export interface ReadSpec {
   name: string;
-  /** The spec, or `gone` if it does not exist. It is an error if the spec violates its schema, or a later version wrote it. */
+  /**
+   * The cluster's configuration, or `gone` if it does not exist. The value is an error if the configuration violates its schema, or was
+   * written by a newer version of etcd-ops.
+   */
   spec: ClusterSpec | EtcdOpsError | 'gone';
 }
 
@@ -43,8 +46,8 @@ export interface ClusterRegistryOptions {
 
 const COMPARE_EVERY_MS = 30_000;
 /**
- * The largest fleet whose specs are all reread in every interval. Larger fleets are reread less often: for example, 300 clusters in every
- * third interval.
+ * With up to this many clusters, all their configurations are reread every `compareEveryMs`. With more clusters, they are reread less
+ * often. For example, 300 clusters are reread in every third interval.
  */
 const COMPARED_AT_FULL_RATE = 100;
 /** The maximum number of changed specs that are read individually. If more have changed, all specs are read. */
@@ -60,7 +63,7 @@ export class ClusterRegistry {
   readonly #listeners = new Set<ClusterListener>();
   readonly #unreadable = new Set<string>();
   #refreshing: Promise<void> | undefined;
-  /** The specs to read once the current read has ended. */
+  /** The cluster configurations that must be read next, once the read in progress has ended. */
   #pending: 'all' | Set<string> = new Set();
   /** Whether a read has failed. Changes may then be missing, so all specs are reread soon. */
   #hasFailed = false;
@@ -106,7 +109,7 @@ export class ClusterRegistry {
     }
   }
 
-  /** Follows the source until the signal is aborted, and retries during outages. */
+  /** Keeps the list of clusters up to date until the signal is aborted, and retries while NATS is unreachable. */
   async run(signal: AbortSignal): Promise<void> {
     const { source, clock, logger, compareEveryMs } = this.#options;
     const watching = retry(

@@ -12,7 +12,9 @@ type Retention = ClusterSpec['retention'];
 const DAY_MS = 86_400_000;
 const PERIOD_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS, month: 30 * DAY_MS, year: 365 * DAY_MS };
 
-/** The existing backups were taken with the settings `before`, and future backups are taken with the settings `now`. */
+/**
+ * Two backup schedules. The existing backups were taken with the schedule `before`, and future backups are taken with the schedule `now`.
+ */
 export interface Schedules {
   before: ClusterSpec['snapshots'];
   now: ClusterSpec['snapshots'];
@@ -35,10 +37,10 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
  * Returns whether a retention policy may delete backups that an earlier policy kept.
  * - Without `schedules`, each rule of the earlier policy must be covered by a rule of the same kind.
  * - With `windowReplacesCount`, a longer point-in-time window may replace a rule that keeps a number of full snapshots. This option is on
- *   by default if the earlier policy is the default policy. The reason is that a one-off backup records the default policy, although the
- *   user has not chosen it.
- * - With `ignoresCount`, a rule that keeps a number of full snapshots cannot replace any other rule, because on-demand backups also count
- *   towards that number.
+ *   by default if the earlier policy is the default policy. The user may never have chosen that policy, because a one-off backup records it
+ *   automatically.
+ * - With `ignoresCount`, a rule that keeps a number of full snapshots cannot replace any other rule. On-demand backups also count towards
+ *   that number, so it guarantees no particular period.
  */
 export function isShorter(
   retention: Retention,
@@ -107,7 +109,7 @@ function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | '
     case 'within':
       return [{ stepMs: intervalMs, reachMs: rule.durationMs }];
     case 'exponential':
-      // These ages, in days, match those that `exponentialKeeps` keeps.
+      // These are the ages, in days, of the snapshots that the exponential retention policy keeps (see `exponentialKeeps`).
       return [
         { periodMs: PERIOD_MS.hour, least: 0, most: 1 },
         { periodMs: PERIOD_MS.day, least: 6, most: 8 },
@@ -117,8 +119,8 @@ function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | '
 }
 
 /**
- * Returns the mean interval of a schedule, or 0 if only a later version can parse it. It uses UTC and a fixed start, so that the result
- * depends on neither daylight saving time nor today's date.
+ * Returns the mean interval between the runs of a schedule. Returns 0 for a schedule that only a newer version of etcd-ops can parse. The
+ * calculation uses UTC and a fixed start date, so that the result depends on neither daylight saving time nor today's date.
  */
 function intervalOf({ schedule }: ClusterSpec['snapshots']): number {
   try {

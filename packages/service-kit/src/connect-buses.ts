@@ -5,7 +5,7 @@ import { orCancelled } from './or-cancelled.ts';
 import type { Redaction } from './redaction.ts';
 import { retry } from './retry.ts';
 
-/** Suffix of the connection name for the OPS account. */
+/** The suffix of the connection's name when a service connects to the NATS account OPS, which carries requests from users. */
 const OPS_SUFFIX = '-ops';
 
 export interface Buses extends AsyncDisposable {
@@ -54,7 +54,7 @@ export async function connectBuses(settings: BaseSettings, options: ConnectBuses
 /** A user of NATS, with its secret in a file. */
 export interface NatsUser {
   name: string;
-  /** By default, the service's own NATS server is used. */
+  /** The URL of the NATS server. The default is the server that the service uses for its main connection. */
   url?: string | undefined;
   tokenFile: string | undefined;
   user: string | undefined;

@@ -45,7 +45,7 @@ export class EtcdConnections implements AsyncDisposable {
   readonly #connect: Connect;
   readonly #idleMs: number;
   readonly #locate: Locate;
-  /** Maps each cluster to the connection settings whose permissions were checked. */
+  /** For each cluster, the connection settings with which the etcd user's permissions have already been checked. */
   readonly #rightsChecked = new Map<string, string>();
   /** For each cluster, the endpoints that are used instead of the configured endpoints. */
   readonly #fallbacks = new Map<string, { configured: string; endpoints: string[] }>();
@@ -195,7 +195,8 @@ export class EtcdConnections implements AsyncDisposable {
         logger.warn({ credential, calls, error }, 'A permission is missing in etcd');
       }
     } catch (error) {
-      // The connection failed or broke. Its borrowers get the error, and the permissions are checked on the next connection.
+      // The connection failed or broke. The callers that use the connection get the error themselves. Check the permissions again on the
+      // next connection.
       this.#rightsChecked.delete(name);
       logger.debug({ error }, 'Could not check the permissions in etcd');
     }

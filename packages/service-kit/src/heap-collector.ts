@@ -16,7 +16,7 @@ export interface HeapCollectorOptions {
   growthBytesMax?: number;
   /** The heap is compacted when resident memory has grown by this much since the previous compaction, at most once per `compactPauseMs`. */
   residentGrowthBytesMax?: number;
-  /** How much unused heap triggers a compaction, at most once per `compactPauseMs`. */
+  /** The heap is also compacted when it has this many unused bytes, at most once per `compactPauseMs`. */
   emptyBytesMax?: number;
   compactPauseMs?: number;
   pollMs?: number;
@@ -32,7 +32,7 @@ export interface HeapCollectorOptions {
 const TIME_SHARE = 50;
 /**
  * The longest pause between two heap compactions, as a multiple of `compactPauseMs`. After this pause, the heap is compacted even if it has
- * not grown, which returns freed pages to the system. This applies only if a garbage collection has run during the pause.
+ * not grown, in order to return freed pages to the system. The compaction is skipped if no garbage collection has run during the pause.
  */
 const PAUSES_MAX = 2;
 /** Unused heap up to `heapUsed / EMPTY_SHARE` is tolerated, so that a large heap is not compacted for a small gain. */
@@ -57,7 +57,8 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
     cpuMs = () => process.cpuUsage().user / 1_000,
   } = options;
   if (collect === undefined) return { [Symbol.dispose]: () => {} };
-  // The lowest sizes since the last collection or compaction. -Infinity forces a first run, which frees the garbage of startup.
+  // The smallest memory sizes seen since the last garbage collection or heap compaction. The initial value -Infinity forces a first
+  // collection, which frees the garbage from startup.
   let baselineHeap = -Infinity;
   let baselineRss = -Infinity;
   let notBefore = 0;

@@ -1,10 +1,10 @@
 // Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. The shorter policy
-// applies at once if the user confirms it. It also applies at once if it is an edit, which means that it comes from the same NATS as the
-// settings that are recorded in the repository.
+// applies at once if the user confirms it. It also applies at once if it is an edit of the current settings. A policy counts as an edit if
+// it comes from the same NATS installation as the settings that are recorded in the repository.
 //
 // Any other shorter policy may come from an outdated file. It becomes a pending retention change, and the recorded policy stays in force
-// for a week. The code calls this a "hold". An edit that cuts a duration to less than a day also starts a hold, because it is often a
-// mistake in the unit.
+// for a week. The code calls this a "hold". An edit that cuts a duration to less than a day also starts a hold, because the user has often
+// just typed the wrong unit.
 //
 // The snapshot schedule does not affect this decision, because on-demand backups add full snapshots outside the schedule.
 import { isDeepStrictEqual } from 'node:util';
@@ -58,11 +58,14 @@ interface Change {
   arriving: Retention;
   /** The policy in the settings that are being replaced. */
   recorded: Retention;
-  /** The earlier policy that a pending retention change (a hold) keeps in force. The hold may have expired. */
+  /**
+   * A change to a shorter retention policy can be left pending for a time (a hold). This is the earlier policy, which stays in force during
+   * that time. The hold may already have expired.
+   */
   held: Retention | undefined;
-  /** The recorded policy, combined with the policy of a hold that has not expired. */
+  /** The policy that applies now. It is the recorded policy, combined with the earlier policy if a retention change is still pending. */
   inForce: Retention;
-  /** Whether the new settings come from the same NATS as the recorded settings. */
+  /** Whether the new settings are an edit of the recorded settings, which means that both come from the same NATS installation. */
   isEdit: boolean;
 }
 
@@ -87,8 +90,8 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
-  // Keep the retention change pending if the new edit keeps more backups in any respect. The user may be trying to revert the shorter
-  // policy, without having reverted all of it. So the edit does not count as a confirmation of that policy.
+  // A shorter policy is pending, and the user has edited it again. If the new edit keeps more backups in any respect, leave the change
+  // pending. The user may be trying to revert the shorter policy, so the edit must not count as a confirmation of that policy.
   keepsSomethingMore: {
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
@@ -107,7 +110,7 @@ export function continuesRecord({ specSource }: ClusterRecord, source: SpecArriv
   return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
 }
 
-/** Returns the pending retention changes (`heldRetentions`) that a cluster record has after `spec` replaces the settings in the record. */
+/** Returns the pending retention changes (`heldRetentions`) to save in `cluster.json` when `spec` replaces the settings in that file. */
 export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
   const { copied } = arrival;
   const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
@@ -205,7 +208,10 @@ export async function endHeldRetentions(
   return record !== released;
 }
 
-/** Returns the record with the confirmed holds ended, or the same object if there is nothing to end. */
+/**
+ * Returns the cluster record with the confirmed retention changes marked as no longer pending. If there are none, it returns the same
+ * object.
+ */
 function withoutHolds(record: ClusterRecord, confirmed: readonly HeldRetention[]): ClusterRecord {
   if (record.heldRetentions === undefined || confirmed.length === 0) return record;
   const heldRetentions = record.heldRetentions.map((held) =>
@@ -231,8 +237,8 @@ export function storesOf({ store, retention, destinations = [] }: ClusterSpec): 
 }
 
 /**
- * Marks a pending retention change (a hold) as ended, but leaves it in the cluster record. A copy destination may have an outdated copy of
- * that record, from which a removed hold would be started again.
+ * Marks a pending retention change (a hold) as ended, but does not remove it from the cluster record (`cluster.json`). A secondary store
+ * may have an outdated copy of that record. If the hold were removed, it would be started again from that copy.
  */
 function ended(held: HeldRetention): HeldRetention {
   return { ...held, until: held.at };

@@ -30,7 +30,10 @@ const compared = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
-  /** The NATS from which the cluster's configuration comes. If it is absent, a shorter retention policy is never treated as intentional. */
+  /**
+   * The connection to the NATS server that holds the cluster's configuration. Without it, a shorter retention policy is never treated as
+   * intentional.
+   */
   bus?: Bus;
   /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
@@ -40,8 +43,8 @@ export interface KeepSpecOptions {
    */
   isStale?: boolean;
   /**
-   * Whether the task runs without holding the lease on the repository. In that case the task does not update `cluster.json`, because that
-   * is the job of the daemon that holds the lease.
+   * Set if the task runs without holding the lease that makes a daemon the repository's only writer. The task then does not update
+   * `cluster.json`, because that is the job of the daemon that holds the lease.
    */
   isUnclaimed?: boolean;
   clock: Clock;
@@ -61,8 +64,9 @@ export interface KeptSpec {
 }
 
 /**
- * Stores the spec of a cluster beside its backups after a task, so that a fleet that lost its NATS can be rebuilt from the store. The store
- * is not contacted if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
+ * Saves a cluster's configuration (spec) beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the
+ * backup store. The store is not contacted if the previous task of this kind saved the same configuration. This function never throws,
+ * because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const { store, bus, lastDone, isStale = false, isUnclaimed = false, clock, logger, signal } = options;
@@ -76,7 +80,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
-    // No record exists yet. The first full snapshot or delta creates it.
+    // The repository has no `cluster.json` yet. The first full snapshot or delta creates that file.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     logger.warn({ cluster: spec.name, error }, 'Could not store the configuration of the cluster beside its backups');
     // After a permanent error, report the configuration as stored, so that the write is not retried with every delta. For example, a
@@ -87,8 +91,8 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
 
 /**
  * Returns whether the retention policy in NATS is known to differ from the one in `spec`. That happens if the user edited the policy after
- * a task started. The task must not record its outdated `spec` then, because that would revert the edit and its pending or confirmed
- * retention change.
+ * a task started with `spec`. The task must then not save its outdated `spec` in the repository. Doing so would revert the user's edit,
+ * together with the record of whether that edit is pending or confirmed.
  */
 export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise<boolean> {
   const current = await clusterSpecs(bus)
@@ -99,9 +103,10 @@ export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise
 }
 
 /**
- * Writes the configuration to the cluster's `cluster.json` if it differs. The configuration of a stale snapshot is written only if none is
- * recorded. Specs contain no secrets. If two processes write at once, the last write wins, and the next full snapshot corrects the file. If
- * the new settings protect the backups less than the old settings, that is logged and recorded.
+ * Writes the configuration to the cluster's `cluster.json`, unless that file already has it. After a snapshot of a cluster without quorum
+ * (`isStale`), the configuration is written only if the file has none. A configuration contains no secrets. If two processes write at once,
+ * the last write wins, and the next full snapshot corrects the file. If the new settings protect the backups less than the old settings,
+ * that is logged and recorded.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED
  */
 export async function recordSpec(
@@ -121,8 +126,9 @@ export async function recordSpec(
 }
 
 /**
- * Records a spec before its retention policy deletes anything, and returns the policy in force for the primary store or a copy destination.
- * The policy is returned even if the spec cannot be written, for example because the store is full or locked.
+ * Saves a cluster's configuration in the repository, which must happen before its retention policy deletes anything. Returns the policy in
+ * force for the primary store or for a secondary store. The policy is returned even if the configuration cannot be saved, for example
+ * because the store is full or locked.
  * @throws EtcdOpsError STORE_... if a record cannot be read.
  */
 export async function settleRetention(
@@ -172,7 +178,8 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
   const weakened = findWeakenings(record, spec, arrival);
-  // Log the weakened settings before writing the record, because a store with an object lock rejects that write.
+  // Log the settings that now protect the backups less, before writing `cluster.json`. That write may fail, because a store with an object
+  // lock rejects it.
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
     logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
   }
@@ -180,7 +187,10 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   return { ...next, spec, specAt, ...(weakened.length > 0 && { weakened }) };
 }
 
-/** Returns a hash of the spec. The schema gives fields a fixed order. Labels in a different order only cause one unnecessary comparison. */
+/**
+ * Returns a hash of a cluster's configuration. The hash is stable, because the schema gives the fields a fixed order. Only labels can be in
+ * a different order, which merely causes one unnecessary comparison with the repository.
+ */
 function fingerprintOf(spec: ClusterSpec): string {
   return createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 16);
 }

@@ -30,7 +30,10 @@ export interface LoggerOptions {
   name: string;
   /** Whether to write human-readable lines instead of JSON. */
   pretty?: boolean;
-  /** With `pretty`, writes sentences in this language and omits routine events. The levels debug and trace show everything. */
+  /**
+   * If this is set together with `pretty`, the log consists of sentences in this language, and routine events are omitted. At the levels
+   * debug and trace, no events are omitted.
+   */
   forPeople?: Language | undefined;
   redaction?: Redaction;
   /** Default: standard error, written synchronously so that the last line before an exit is never lost. */

@@ -120,7 +120,10 @@ class CompatPage {
     this.#write(deltaRevisions, 'gauge', 'Revisions in deltas since the newest full snapshot.', revisions);
   }
 
-  /** Reports for each kind of snapshot whether etcd has newer revisions. A full snapshot also covers the deltas before it. */
+  /**
+   * Reports for each kind of snapshot, full and delta, whether etcd has revisions that are newer than the last such snapshot. A new full
+   * snapshot also brings the deltas up to date.
+   */
   #required(): Sample[] {
     return this.#source.clusters.flatMap((cluster) => {
       const one = (ourMetric: string, labels: LabelMap = {}): number =>

@@ -66,7 +66,9 @@ export interface MetricDescription {
 
 interface Registered extends Omit<MetricDescription, 'name'> {
   removeCluster(cluster: string): void;
-  /** The object that `counter`, `gauge` or `histogram` returned. Other services that request the same metric get the same object. */
+  /**
+   * The object that `counter`, `gauge` or `histogram` returned for this metric. Every service that requests the metric gets this object.
+   */
   facade: unknown;
 }
 
@@ -181,7 +183,7 @@ export class Metrics {
     return text;
   }
 
-  /** Clusters that were added. */
+  /** The names of the clusters for which metrics are exported. */
   get clusters(): readonly string[] {
     return [...this.#clusters];
   }
@@ -260,11 +262,11 @@ const FIRST_SAMPLES_MS = 30;
  */
 async function startProcessMetrics(registry: Registry): Promise<void> {
   const { user, system } = process.cpuUsage();
-  // The library cannot turn off the event loop utilization metric, which is not needed here. So the timer of that metric gets the longest
-  // possible delay.
+  // The event loop utilization metric is not needed, but the metrics library cannot turn it off. So give its timer the longest possible
+  // delay.
   collectDefaultMetrics({ register: registry, eventLoopUtilizationTimeout: SLEEP_MS_MAX });
   for (const kind of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`);
-  // These counters start at zero when they are registered, so add the CPU time that was used before.
+  // The CPU counters start at zero when they are registered, so add the CPU time that the process has used until now.
   for (const [name, micros] of Object.entries({ cpu: user + system, cpu_user: user, cpu_system: system })) {
     (registry.getSingleMetric(`process_${name}_seconds_total`) as PromCounter).inc(micros / 1e6);
   }

@@ -3,7 +3,7 @@ import { EtcdOpsError, firstFailure, isEtcdOpsError, storePlace, type Surface } 
 import { inEachLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 
-/** The name of the destination that the --offsite flags describe. Other destinations are set in a file, and have no flags. */
+/** The name of the secondary store that the --offsite flags describe. Other secondary stores can be configured only in a file. */
 const OFFSITE = 'offsite-copy';
 const GIVE_CREDENTIALS = {
   en: 'Give working credentials for the off-site store with --offsite-credentials-file.',
@@ -24,7 +24,7 @@ export function withOffsiteFlags<Thrown>(
   const { code, message, facts, cause, retriable } = error;
   if (facts['store'] !== storePlace(destination.store) || facts['failedStore'] !== undefined) return thrown;
   const remedy = (say: Surface): LocalizedText => {
-    // The usual remedies for credentials name environment variables and profiles, which apply only to the primary store.
+    // Replace the usual advice about credentials. It names environment variables and profiles that apply only to the primary store.
     if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;
     const given = failureTexts(error, say).remedy;
     const renamed = inEachLanguage((language) =>

@@ -1,6 +1,6 @@
 import { cancelled } from './clock.ts';
 
-/** Waits for a promise until the signal is aborted (CANCELLED). The promise itself continues. */
+/** Waits for a promise, and throws CANCELLED if the signal is aborted first. The work behind the promise is not cancelled. */
 export async function orCancelled<Result>(promise: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
   if (signal === undefined) return promise;
   // Keeps a late rejection from becoming an unhandled one after the caller has stopped waiting.

@@ -2,8 +2,8 @@ import { cancelled, systemClock, type Clock } from './clock.ts';
 import { isSaturated } from './saturation.ts';
 
 /**
- * The factor by which the interval grows while the process is short of CPU. Polling a thousand clusters at the normal rate takes a third of
- * a core. A process that gets little more CPU than that would never catch up with its other work.
+ * The factor by which the rate limiter's interval grows while the process is short of CPU. Polling a thousand clusters at the normal rate
+ * takes a third of a core. If the process gets little more than a third of a core, it would never catch up with its other work.
  */
 const SATURATED_PERIODS = 8;
 

@@ -18,8 +18,9 @@ export class RepositoryPresence {
   }
 
   /**
-   * Throws if the cluster's backup folder once held backups, and now has no full snapshot and no timeline record. To detect a loss from
-   * before this process started, the check reads the result of the last full snapshot task from NATS.
+   * Throws if the cluster's backup folder once held backups, and now has neither a full snapshot nor a timeline record (the metadata of a
+   * backup history). The backups may have disappeared before this process started. To detect that too, the check reads the result of the
+   * last full snapshot task from NATS.
    * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
@@ -36,7 +37,7 @@ export class RepositoryPresence {
     const place = repositoryId(spec, store);
     const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
     let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
-    // Retention may have removed the known object, so look for another one.
+    // The object that was seen earlier may have expired and been deleted, so look for another object.
     found ??= await findLastingKey(store, spec.name);
     if (found !== undefined) this.#seen.set(place, found);
     return found !== undefined;

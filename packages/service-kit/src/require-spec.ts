@@ -3,8 +3,8 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 
 /**
- * Returns the spec of a task's cluster, or throws if it is not registered. The error has `unmanaged` among its `facts`, so that `status`
- * can clear the failure once the cluster is registered again.
+ * Returns the configuration of a task's cluster, or throws if the cluster is not registered. The error is marked with `unmanaged` in its
+ * `facts`, so that `status` can stop showing this failure once the cluster is registered again.
  */
 export function requireSpec(
   { clusters }: ServiceContext,

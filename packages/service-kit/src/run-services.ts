@@ -11,7 +11,7 @@ export interface RunServicesOptions {
   signal: AbortSignal;
   /** The total time for all services to shut down. After a timeout, the error names the services that did not finish. */
   drainTimeoutMs: number;
-  /** Whether the process may run for months, in which case its heap is also kept small. Default: true. */
+  /** Whether the process may run for months. If so, extra garbage collections keep its heap small. The default is true. */
   isLasting?: boolean;
 }
 

@@ -25,9 +25,10 @@ export interface SeriesOptions {
 const PIECE_LENGTH = 64 * 1024;
 
 /**
- * A memory-efficient counter or gauge for the metrics library's registry. It keeps one number per series, keeps nothing for expected series
- * that are zero, and writes its text in chunks. The library's own metrics keep two objects and a string per series, and build all lines
- * before sending the first. With 1,000 clusters, that takes 20 to 60 MB per process and three times the CPU, and delays capture.
+ * A memory-efficient counter or gauge for the metrics library's registry. It keeps one number per series, and writes its text in chunks. A
+ * series that is only exported as an initial zero takes no memory. The library's own metrics keep two objects and a string per series, and
+ * build all lines before sending the first. With 1,000 clusters, the library's metrics take 20 to 60 MB per process and three times as much
+ * CPU, and delay the capture of changes.
  */
 export class Series {
   readonly name: string;
@@ -103,7 +104,7 @@ export class Series {
     for (const group of this.#groups.values()) {
       const others = Object.entries(group.labels).map(([label, value]) => `${label}="${labelValue(value)}"`);
       const labels = (this.#hasCluster ? ['cluster="\n"', ...others] : others).join(',');
-      // An escaped value never contains a line break, so a line break can mark where the cluster's name goes.
+      // Use a line break as the placeholder for the cluster's name. It is unambiguous, because escaped label values never contain one.
       const [before = '', after = ''] = `${name}${labels === '' ? '' : `{${labels}}`} `.split('\n');
       const lineOf = (cluster: string, value: number): string => `${before}${labelValue(cluster)}${after}${value}\n`;
       for (const line of this.#mapSamples(group, lineOf)) {

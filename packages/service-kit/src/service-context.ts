@@ -35,7 +35,10 @@ export interface ServiceContext extends AsyncDisposable {
    * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
    */
   readonly uploadHold?: (() => EtcdOpsError | undefined) | undefined;
-  /** The name of this machine. It is set if other machines, which have their own files, may share the work. */
+  /**
+   * The name of this machine. It is set only if the same service may also run on other machines, which have their own certificates and
+   * credentials.
+   */
   readonly machine?: string | undefined;
   /** The other instances of the service, as `withPeers` adds them. */
   readonly peers?: Peers | undefined;

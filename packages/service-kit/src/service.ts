@@ -9,7 +9,7 @@ export interface ServiceHealth {
   /** Like `ready`, but ignoring the state of the clusters that the service handles. Default: `ready`. */
   readyWithoutClusters?: boolean;
   detail: string;
-  /** Set by a standby until it has tried to reach the store and etcd. */
+  /** Set by a standby daemon until it has made its first attempt to reach the backup store and etcd. */
   isStarting?: true;
   /** The error that prevents a standby from becoming active. */
   failure?: Failure;

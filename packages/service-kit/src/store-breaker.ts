@@ -16,7 +16,7 @@ export interface BreakerOptions {
  * so that a process that is starved of CPU does not mistake its own delay for an outage.
  */
 const TICK_MS = 1_000;
-/** The store is probed when requests have had no response for this many ticks. */
+/** A probe request is sent to the store when other requests have had no response for this many timer intervals (`TICK_MS`). */
 const PROBE_AFTER_TICKS = 2;
 /** The circuit breaker opens if a probe has had no response for this many timer ticks. A store that is always slow gets more time. */
 const SILENT_TICKS_MIN = 8;
@@ -59,7 +59,9 @@ export class StoreBreaker {
     return this.#outage;
   }
 
-  /** Returns whether the store is unreachable. After a failed request, it waits for the probes to decide. */
+  /**
+   * Returns whether the store is unreachable. If a request has just failed, the method first waits for the result of the probe requests.
+   */
   async confirmOutage(): Promise<boolean> {
     if (this.outage() === undefined && this.#hasLastFailed && this.#isWatching) {
       await (this.#verdict ??= Promise.withResolvers()).promise;

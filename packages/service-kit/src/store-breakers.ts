@@ -37,7 +37,10 @@ export class StoreBreakers implements Disposable {
     setMaxListeners(0, this.#stop.signal);
   }
 
-  /** Returns the breaker for a task of this cluster. The breaker of a local directory opens when its mount hangs. */
+  /**
+   * Returns the circuit breaker of the store that a task of this cluster needs. A local directory has a breaker too, which opens when the
+   * directory's mount hangs.
+   */
   of(spec: StoreSpec, cluster: string): StoreBreaker {
     const found = this.find(spec);
     if (found !== undefined) return found;
@@ -45,8 +48,8 @@ export class StoreBreakers implements Disposable {
     const store = bucketName(spec);
     const breaker = new StoreBreaker({
       store,
-      // The probe opens the store with different options. That also gives the probe its own connection, so that it does not wait behind the
-      // requests of tasks.
+      // The probe request opens the store separately, with its own options. The probe thus also gets its own connection, and does not wait
+      // behind the requests of tasks.
       probe: async () => {
         const opened = await openStore(
           spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 },

@@ -11,8 +11,8 @@ type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 
 
 const MIB = 1024 * 1024;
 /**
- * The rate at which a worker accepts short tasks. Even with 30 slow tasks at the front of the queue, a worker reaches the tasks behind them
- * in two seconds, or in six seconds if the worker is busy.
+ * The rate at which a worker pulls tasks of the kinds that are usually short. Even if 30 slow tasks are at the front of the queue, a worker
+ * reaches the tasks behind them in two seconds, or in six seconds if the worker is busy.
  */
 const FAST_INTAKE = { tasks: 4, patienceMs: 250 };
 
@@ -52,8 +52,8 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
-  // The size of a restore task is the size of the last full snapshot. The minimum is high, because even a small snapshot may have a long
-  // chain of deltas, which fills a read cache of 32 MiB.
+  // A restore's memory use is estimated from the size of the last full snapshot. The minimum is high, because even a small snapshot may be
+  // followed by many deltas, which fill a read cache of 32 MiB.
   restore: { share: 0.5, min: 40, max: 96 },
   verify: { share: 0.25, min: 48, max: 1_024 },
   merge: { share: 0.15, min: 16, max: 128 },

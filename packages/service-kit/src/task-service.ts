@@ -22,7 +22,7 @@ export interface TaskServiceOptions<K extends Task['kind']> extends Omit<
   RunTasksOptions<K>,
   'signal' | 'onEvent' | 'now' | 'concurrencyMax'
 > {
-  /** The limit that the user has set, if any. */
+  /** The maximum number of concurrent tasks, if the user has set one. */
   concurrencyMax: number | undefined;
   /** False for a process that exits after its task. An outage of the store then fails the task instead of making it wait. */
   waitsForStores?: boolean;
@@ -120,8 +120,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 }
 
 /**
- * Returns the purpose of a task that is part of a recovery. A flush (an immediate upload of the backlog) is part of a recovery too, because
- * a restore begins by uploading the backlog.
+ * Returns the `Purpose` of a task that is part of a disaster recovery, or undefined for a routine task. An immediate upload of captured
+ * changes (a flush) counts as part of a recovery too, because a restore begins with a flush.
  */
 function recoveryOf(task: Task): Purpose | undefined {
   if (task.kind === 'restore') return 'restore';

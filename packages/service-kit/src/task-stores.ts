@@ -50,7 +50,9 @@ export class TaskStores {
     return (await Promise.all(breakers.map((breaker) => breaker.confirmOutage()))).includes(true);
   }
 
-  /** Whether more than one cluster, or more than one bucket, competes for the slots of a worker. */
+  /**
+   * Returns whether this worker runs tasks for more than one cluster, or for more than one bucket. If so, they compete for its capacity.
+   */
   hasSeveral(what: 'clusters' | 'stores', kind: Task['kind']): boolean {
     const { clusters, clock } = this.#context;
     if (what === 'clusters') return clusters.size > 1;
@@ -65,7 +67,8 @@ export class TaskStores {
   #storesOf(task: Task): ClusterSpec['store'][] {
     const spec = this.#context.clusters.get(task.cluster);
     if (spec === undefined || task.kind === 'defrag') return [];
-    // A `witness` task records etcd's hashes, but also compacts etcd. It must not wait for the store, or etcd would fill up.
+    // A `witness` task records etcd's hashes in the store. If compaction is configured, the task also compacts etcd. It must then run even
+    // while the store is unreachable, or etcd's database would fill up.
     if (task.kind === 'witness' && spec.compaction !== undefined) return [];
     if (!('destination' in task)) return [spec.store];
     const destination = spec.destinations?.find(({ name }) => name === task.destination);

@@ -69,7 +69,8 @@ export function formatForTerminal(record: LogRecord, language: Language): string
   const facts = Object.entries(record)
     .filter(([key]) => !IDENTIFIERS.has(key) && key !== 'error')
     .map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  // The manual lists events by their names and English messages, so a translated message includes the event's name.
+  // Add the event's name to a translated message. Users need the name to find the event in the manual, which lists only names and English
+  // messages.
   const translated = EVENTS_ZH[String(event)];
   const message = { en: String(msg), zh: translated === undefined ? String(msg) : `${translated} [${String(event)}]` };
   const first = `${start}${message[language]}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;

@@ -5,8 +5,8 @@ import type { Logger } from '../logger.ts';
 
 export interface AccessChecksOptions {
   /**
-   * Tests each resource that the service needs for a cluster. Each test MUST have a timeout. The result `false` means that the resource is
-   * intentionally missing.
+   * Tests each resource that the service needs for a cluster, such as its etcd login. Each test MUST have a timeout. A test that returns
+   * `false` means that the resource is intentionally missing on this machine.
    */
   check: (spec: ClusterSpec) => Promise<unknown>[];
   clock: Clock;
@@ -63,7 +63,7 @@ export class AccessChecks {
     return this.#checked.get(cluster)?.unable !== undefined;
   }
 
-  /** Schedules the next check earlier, because work for the cluster has failed. */
+  /** Checks this machine's access to the cluster earlier than planned, because some work for that cluster has failed. */
   suspect(cluster: string): void {
     this.#suspected.add(cluster);
   }
@@ -109,7 +109,8 @@ export class AccessChecks {
     const error = failed.map(({ reason }): unknown => reason).find(isLocalFailure);
     const hasPassed = failed.length === 0;
     const before = this.#checked.get(cluster)?.unable;
-    // If the check failed because of an outage, keep the previous status. An outage does not show whether this machine's files are usable.
+    // If the check failed because of an outage, keep the previous status. An outage does not show whether this machine's certificates and
+    // passwords are valid.
     let unable = hasPassed ? undefined : before;
     if (error !== undefined) {
       unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };

@@ -79,9 +79,9 @@ export class Peers {
   }
 
   /**
-   * Returns whether this instance should stop work that is already running for a cluster. It stops only if another instance has passed the
-   * access check for that cluster. If all instances have lost the certificate, this instance's open connection is the only one that still
-   * works.
+   * Returns whether this instance should stop work that is already running for a cluster. It stops only if another instance has verified
+   * that it can access the cluster. Otherwise all instances may have lost the client certificate, and this instance's open connection may
+   * be the only one that still works.
    */
   givesUp(cluster: string): boolean {
     return this.#checks.isUnable(cluster) && this.#others.some(({ able }) => able.includes(cluster));
@@ -97,7 +97,10 @@ export class Peers {
     );
   }
 
-  /** Returns whether some peer cannot serve the cluster, in which case the cluster must not be moved for load balancing. */
+  /**
+   * Returns whether another instance of this service cannot serve the cluster. If so, the cluster must not be moved to another instance for
+   * load balancing.
+   */
   isRestricted(cluster: string): boolean {
     return this.#others.some((other) => isUnable(other, cluster));
   }
@@ -119,8 +122,8 @@ export class Peers {
   }
 
   /**
-   * Records that a task failed because of this machine's files, and returns whether there is a peer that has not tried the task yet. This
-   * also works for causes that no access check detects.
+   * Records that a task failed because of a file on this machine, such as a certificate. Returns whether another instance of the service
+   * has not tried the task yet. A task is thus handed over even if the periodic access checks cannot detect the cause.
    */
   async handsOver(task: Task, error: unknown): Promise<boolean> {
     if (!isLocalFailure(error) || this.#isRefused) return false;
@@ -135,7 +138,9 @@ export class Peers {
     return true;
   }
 
-  /** Renews the record and runs the checks until the signal is aborted. It never rejects. */
+  /**
+   * Keeps renewing this instance's record in NATS, and checking its access to the clusters, until the signal is aborted. It never rejects.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { records, specs, machine, clock } = this.#options;
     const step = async (): Promise<void> => {

@@ -17,12 +17,12 @@ export class RecipientsFiles {
     return [...this.#versions.values()];
   }
 
-  /** Whether the cluster's file, as it was last read, is outdated. */
+  /** Returns whether this machine's file with the cluster's public keys was outdated when it was last read. */
   isOutdated({ encryption }: Spec, others: readonly Peer[]): boolean {
     return this.#findNewer(encryption?.recipientsFile ?? '', others) !== undefined;
   }
 
-  /** @throws EtcdOpsError CONFIG_INVALID if the cluster's file is unusable or outdated. */
+  /** @throws EtcdOpsError CONFIG_INVALID if this machine's file with the cluster's public keys is unusable or outdated. */
   async check({ encryption = {} }: Spec, others: readonly Peer[]): Promise<void> {
     const path = encryption.recipientsFile;
     if (path === undefined) return;

@@ -5,7 +5,7 @@ import type { ServiceContext } from '../service-context.ts';
 import type { Service } from '../service.ts';
 import { Peers } from './peers.ts';
 
-/** What a service needs from the files of its machine. */
+/** The resources for which a service needs files, such as certificates and credentials, on its machine. */
 export interface LocalNeeds {
   service: string;
   /** The etcd user that the service uses. */

@@ -5,7 +5,7 @@ import { WallClock } from './wall-clock.ts';
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60_000;
-/** Every time zone's offset is a multiple of 15 minutes, so the local time never jumps within such a quarter of an hour. */
+/** Every time zone's offset is a multiple of 15 minutes. The local time can therefore jump only at the start of a quarter of an hour. */
 const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 const DAY_MS = 86_400_000;
 /** How far ahead to search for the next scheduled time. 29 February falls on a given day of the week only every 28 years. */
@@ -111,8 +111,8 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
 function withRanges(expression: string): string {
   const fields = expression.trim().split(/\s+/);
   const maxima = FIELD_MAXIMA.slice(-fields.length);
-  // Do not rewrite a start value that is too large, so that node-cron rejects it. If it were rewritten as a range, node-cron would let the
-  // range wrap around.
+  // If the number before the slash is too large for its field, leave the step unchanged, so that node-cron rejects it. If the step were
+  // rewritten as a range, node-cron would accept the range and let it wrap around.
   const rangeOf = (first: string, last = 0): string => (Number(first) > last ? first : `${first}-${last}`);
   return fields
     .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))

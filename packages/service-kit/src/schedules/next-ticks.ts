@@ -13,9 +13,9 @@ export interface NextTicks {
 }
 
 /**
- * Returns when each kind of work is due next. The times are computed from the schedule alone, without a request to the daemon. Work may
- * start earlier (if the event stream is full or a chain is long), slightly later in a large fleet, or not at all when there is nothing to
- * do.
+ * Returns when each kind of work is due next. The times are computed from the schedule alone, without a request to the daemon, so they are
+ * approximate. Work starts earlier if the event stream is full, or if many deltas have accumulated since the last full snapshot. It may
+ * start slightly later in a large fleet, and is skipped when there is nothing to do.
  */
 export function nextTicks({ timezone, full, deltaPeriodMs, gcPeriodMs, defrag }: Schedules, nowMs: number): NextTicks {
   const ticks = {

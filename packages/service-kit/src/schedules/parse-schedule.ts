@@ -31,7 +31,8 @@ const KNOWN_MAX = 1_000;
  * Parses a schedule in any of these forms: five cron fields, or six with seconds first; `@hourly`, `@daily`, `@weekly`, `@monthly` or
  * `@yearly`; or `@every 1h30m`. The prefix `CRON_TZ=Asia/Shanghai` (or `TZ=`) sets the time zone, which defaults to `timezone`.
  *
- * `@every` ticks at whole multiples of the period since 1970, not since the process started, so all schedulers agree on the ticks.
+ * An `@every` schedule is due at whole multiples of its period, counted from 1970 and not from the start of the process. All schedulers
+ * therefore compute the same times.
  * @throws EtcdOpsError CONFIG_INVALID saying what is wrong.
  */
 export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
@@ -104,8 +105,8 @@ export function scheduleProblems({
 }
 
 /**
- * Caches the last valid time zone, because the clusters of a fleet usually share one. A thousand lookups in ICU take 0.14 s of CPU and 30
- * MB.
+ * The time zone that was most recently found to be valid. It is cached because the clusters of a fleet usually share one time zone, and
+ * validating it a thousand times with ICU takes 0.14 s of CPU and 30 MB.
  */
 let lastTimezone: string | undefined;
 

@@ -1,14 +1,17 @@
 /** A series of ticks: the times at which work is due. Ticks do not depend on when a process started, so all schedulers agree on them. */
 export interface Schedule {
-  /** Returns the first tick after `afterMs` (milliseconds since the epoch), or undefined if there is none within the search horizon. */
+  /**
+   * Returns the first scheduled time after `afterMs` (milliseconds since the epoch). The search covers a limited period, and returns
+   * undefined if it finds none.
+   */
   next(afterMs: number): number | undefined;
-  /** Returns the latest tick at or before `atMs`, or undefined if there is none within the search horizon. */
+  /** Returns the latest scheduled time at or before `atMs`. The search covers a limited period, and returns undefined if it finds none. */
   last(atMs: number): number | undefined;
 }
 
 /**
- * Returns a schedule with a tick at each whole multiple of the period since the epoch. If `period` is a function, the period may change
- * from tick to tick.
+ * Returns a schedule that is due at each whole multiple of the period since the epoch. If `period` is a function, the period may change
+ * from one run to the next.
  */
 export function periodSchedule(period: number | (() => number)): Schedule {
   const periodMs = (): number => {
@@ -44,7 +47,10 @@ export function dueTick(schedule: Schedule, afterMs: number, atMs: number): numb
 
 const MEAN_SAMPLE = { ticksMax: 500, spanMsMax: 364 * 86_400_000 };
 
-/** Returns the mean time between upcoming ticks, including nights and weekends that have none. Returns 0 if there are no ticks. */
+/**
+ * Returns the mean time between upcoming scheduled runs. Nights and weekends without a run count towards the mean. Returns 0 if no run is
+ * scheduled.
+ */
 export function meanIntervalMs(schedule: Schedule, afterMs: number): number {
   const ticks: number[] = [];
   const spanMs = (): number => ticks.at(-1)! - ticks[0]!;

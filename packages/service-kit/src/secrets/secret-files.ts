@@ -20,7 +20,7 @@ export interface Secret {
 export type ReadSecret = (reference: SecretReference) => Promise<Secret | undefined>;
 
 export interface SecretFilesOptions {
-  /** The directory for the files. Without it, references to Secrets are refused. */
+  /** The directory in which the values of Kubernetes Secrets are written as files. Without it, references to Secrets are refused. */
   directory: string | undefined;
   logger: Logger;
   refreshMs?: number | undefined;
@@ -163,7 +163,7 @@ export class SecretFiles implements AsyncDisposable {
       secret = await this.#read(reference);
     } catch (error) {
       if (!isKubernetesError(error)) throw error;
-      // The permission was revoked, so the values that were read earlier must not be used either.
+      // A 403 means that this service may no longer read the Secret, so it must also stop using the values that it read earlier.
       if (error.status === 403) await this.#removeFiles(cached);
       throw unreadable(reference, error.message);
     }
@@ -179,7 +179,8 @@ export class SecretFiles implements AsyncDisposable {
     await makeDirectories(dirname(link));
     const folder = await mkdtemp(`${link}_`);
     for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
-    // One rename replaces all files at once, so that a certificate is never paired with the key of a different certificate.
+    // Switch to the new files by renaming a single symlink. All files then change at once, so a certificate is never paired with the
+    // private key of a different certificate.
     await symlink(basename(folder), `${folder}_link`);
     await rename(`${folder}_link`, link);
     cached.written = { version: secret.version, folder };
@@ -205,7 +206,8 @@ export class SecretFiles implements AsyncDisposable {
   async #removeFiles(cached: CachedSecret): Promise<void> {
     const { written } = cached;
     cached.written = undefined;
-    // Leave the dangling link in place, because removing it could remove a new link that was created in the meantime.
+    // Remove the folder with the files, but not the symlink that points to it. The symlink may have been replaced in the meantime by one
+    // that is in use.
     if (written !== undefined) await rm(written.folder, { recursive: true, force: true });
   }
 }

@@ -14,8 +14,8 @@ const GOOGLE_KEY = 'serviceaccount.json';
 const GOOGLE_FIELDS = ['type', 'project_id', 'private_key_id', 'private_key', 'client_email', 'universe_domain'];
 
 /**
- * The keys that each storage provider may take from a Secret. Other keys are not allowed, because they could be abused: `tokenPath` refers
- * to a file in the pod, and Google's configuration for an external account can even run a command.
+ * The keys that each storage provider may take from a Secret. Other keys are not allowed, because they could be abused. For example,
+ * `tokenPath` would make the service read any file in its pod, and Google's configuration for an external account can even run a command.
  */
 const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   S3: {

@@ -23,7 +23,7 @@ export interface YamlFault {
 export interface ReadYaml {
   document: Document.Parsed;
   lines: LineCounter;
-  /** The syntax errors. Each line has at most one, its first, because the parser often reports the same mistake several times. */
+  /** The syntax errors. Only the first error of each line is listed, because the parser often reports the same mistake several times. */
   faults: YamlFault[];
 }
 
@@ -67,7 +67,7 @@ function isEmpty({ contents, errors }: Document.Parsed): boolean {
 function firstLineTooDeep(text: string): number | undefined {
   const parser = new Parser();
   for (const token of new Lexer().lex(text)) {
-    // The parser advances only while its results are read.
+    // Consume the parser's results. The parser is a generator, so it does no work until they are read.
     Array.from(parser.next(token));
     if (parser.stack.length > DEPTH_MAX) return text.slice(0, parser.offset - 1).split('\n').length;
   }
