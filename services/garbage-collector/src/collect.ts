@@ -43,8 +43,8 @@ export interface CollectReport {
   /** The number of marked backups that are due for deletion but still being read. */
   held: number;
   /**
-   * Details of the backups that `held` counts. `since` is the earliest time at which one of them became due for deletion. `fulls` is the
-   * number of full snapshots among them, and `by` names one of their readers.
+   * Details of the backups that are due for deletion but still being read. `since` is the earliest time at which one of them became due.
+   * `fulls` is the number of full snapshots among them. `by` names one process that is reading them.
    */
   blocked?: { since: string; fulls: number; by: string };
   /** The objects that the store refused to delete, in this run or a recent one. A later run tries to delete them again. */

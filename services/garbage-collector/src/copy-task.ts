@@ -20,8 +20,10 @@ const KEYS_MAX = 8;
 
 /**
  * Copies missing backups to a destination (a secondary store), and then applies the destination's retention policy. Objects that this
- * policy would remove are not copied. A pin protects backups from deletion, so it can make the destination keep a lot of data. Pins are
- * therefore copied only if the destination is an off-site copy (`replica`).
+ * policy would remove are not copied.
+ *
+ * A pin protects a backup from deletion, so a copied pin can make the destination keep a lot of data. Pins are therefore copied only if the
+ * destination is an off-site copy (`replica`).
  * @throws EtcdOpsError from `copyRepository` or `collectGarbage`. Objects that were copied before the error stay in the destination.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {

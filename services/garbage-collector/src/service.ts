@@ -83,8 +83,9 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
     context,
     kind: 'copy',
     concurrencyMax: settings.copyConcurrencyMax,
-    // While a destination refuses copies, only one task gives up and is recorded as permanently failed (a dead letter). The task after it
-    // is retried until it succeeds, and the status shows its newest failure. Otherwise a new dead letter would be added every 15 minutes.
+    // The first copy task that keeps failing gives up, and is recorded as permanently failed (a dead letter). The next copy task is retried
+    // without limit, and the status shows its newest failure. If every task gave up, an outage of the destination would add a dead letter
+    // every 15 minutes.
     attemptsMax: (lastDone) => (lastDone?.ok === false ? Infinity : COPY_ATTEMPTS_MAX),
     async handler({ cluster, destination: name }, taskContext) {
       const spec = context.clusters.get(cluster);
@@ -137,7 +138,10 @@ class Collector {
     this.#sweep = new AbandonedSweep(this.#logger);
   }
 
-  /** Returns the retention policy in effect. While a retention change is pending, that policy keeps more backups than the spec asks for. */
+  /**
+   * Returns the retention policy in effect. If the spec shortens retention and that change is still pending, the policy in effect keeps
+   * more backups than the spec asks for.
+   */
   async settleRetention(
     spec: ClusterSpec,
     { store, signal }: { store: ObjectStore; signal: AbortSignal },
@@ -150,9 +154,9 @@ class Collector {
   }
 
   /**
-   * Extends the object locks, and then applies retention. With this order, each full snapshot is already locked for as long as its deltas
-   * when retention runs. If the locks cannot be extended, retention still runs. The task then fails, because the backups are less protected
-   * than configured.
+   * Extends the object locks, and then applies retention. The locks come first so that, when retention runs, each full snapshot is locked
+   * for as long as its deltas are. If the locks cannot be extended, retention still runs, but the task fails afterwards, because the
+   * backups are less protected than configured.
    */
   async run(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
     if (spec.retention.extendLocks !== true || this.#settings.garbageCollectorDryRun) {
@@ -265,8 +269,8 @@ function observe(metrics: GcMetrics, cluster: string, report: CollectReport): vo
 }
 
 /**
- * Extends the object locks in the store. Restoring a point in time needs several objects, and none of them may be unlocked before the
- * backup of that point in time is. Returns the number of extended locks.
+ * Extends the object locks in the store, and returns the number of extended locks. A delta can be restored only together with its full
+ * snapshot and the earlier deltas. Those objects must therefore stay locked for at least as long as the delta does.
  * @throws EtcdOpsError when the store has no locks, or refuses to extend a lock. The other locks are still extended.
  */
 async function keepLocked(

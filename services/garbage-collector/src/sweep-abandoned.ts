@@ -2,8 +2,8 @@ import { clusterPrefix, describeError, isEtcdOpsError, type ObjectStore } from '
 import type { Logger } from '@etcd-ops/service-kit';
 
 /**
- * The interval between two searches for files that crashed processes left behind. If `olderThanMs` is shorter, it is used instead. These
- * files cost storage but do no harm, so a rare search is enough.
+ * The interval between two searches for files that crashed processes left behind. These files cost storage but do no harm, so a rare search
+ * is enough. If `olderThanMs` is shorter than this interval, searches run every `olderThanMs` instead.
  */
 const SWEEP_PERIOD_MS = 3_600_000;
 
