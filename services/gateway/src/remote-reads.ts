@@ -46,8 +46,8 @@ export interface RemoteReadsOptions {
 }
 
 /**
- * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. In the code, a `Moment` is
- * a point in time, which is one backed-up revision, and a `MomentPlace` names a cluster and a point in time.
+ * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `Moment` is a
+ * point in time, that is, one backed-up revision. The type `MomentPlace` names a cluster and a point in time.
  */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
@@ -198,8 +198,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Sends a read request to one restorer replica. If the final page of the response is lost, the whole request is retried once, because the
-   * replica discards a response after sending its final page.
+   * Sends a read request to one restorer replica. The response comes in pages, and the replica discards the response after sending the
+   * final page. If that page is lost, the whole request is therefore sent once more.
    */
   async #askAt(endpoint: string, request: ViewRequest): Promise<Buffer> {
     let hasBegun = false;

@@ -1,4 +1,4 @@
-/** The revocation of one session, or of all sessions that a user has begun so far. */
+/** The revocation of one console session, or of all existing console sessions of a user. */
 export interface Ending {
   key: string;
   atMs: number;

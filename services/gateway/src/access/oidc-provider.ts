@@ -5,7 +5,7 @@ import { readSecretFile, type OidcConfig } from './access-config.ts';
 import type { Grant } from './grants.ts';
 import type { Identity } from './signed-sessions.ts';
 
-/** The secrets of one sign-in attempt. They are kept in a signed cookie while the browser is at the provider. */
+/** The secrets of one sign-in attempt. They are kept in a signed cookie while the user signs in on the OIDC provider's page. */
 export const signInSecretsSchema = z.object({
   state: z.string(),
   nonce: z.string(),
@@ -28,7 +28,7 @@ export class OidcProvider {
   readonly #redirectUri: string;
   readonly #discovered = new Map<ClientAuthMethod, Promise<Configuration>>();
   #authMethod: ClientAuthMethod = 'offered';
-  /** Whether the provider lists the scope `groups`, but rejects it for this client. */
+  /** Whether the OIDC provider advertises the scope `groups`, but rejects that scope when this client requests it. */
   #refusesGroups = false;
 
   constructor(config: OidcConfig, redirectUri: string) {
@@ -180,7 +180,7 @@ export class OidcProvider {
  */
 export function providerErrorOf(failure: unknown): string | undefined {
   const { error, cause } = (failure ?? {}) as { error?: unknown; cause?: unknown };
-  // The library puts the challenges of WWW-Authenticate into the cause.
+  // `openid-client` puts the challenges of the WWW-Authenticate header into the error's `cause`.
   const [challenge] = Array.isArray(cause) ? (cause as { parameters?: { error?: unknown } }[]) : [];
   const code = error ?? challenge?.parameters?.error;
   return typeof code === 'string' && /^[\w.-]{1,64}$/.test(code) ? code : undefined;

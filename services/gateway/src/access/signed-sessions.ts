@@ -132,7 +132,10 @@ export class SignedSessions implements Disposable {
   }
 }
 
-/** Returns a valid NATS key for a user. It includes the sign-in method, because an OIDC user and a local user may have the same name. */
+/**
+ * Returns the key that identifies a user in a NATS KV bucket. The key includes the sign-in method, because an OIDC user and a local user
+ * may have the same name.
+ */
 function userKey({ way, user }: Claims): string {
   return createHash('sha256').update(`${way} ${user}`).digest('hex');
 }

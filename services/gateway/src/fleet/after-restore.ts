@@ -28,7 +28,7 @@ function startCommands(
 ): NonNullable<RestorePlan['starts']> {
   const initialCluster = parseInitialCluster(restored.initialCluster);
   const old = capture?.etcd?.members ?? [];
-  // A member that keeps its peer URL also keeps its client URL.
+  // If a new member has the same peer URL as an old member, it also gets the old member's client URL.
   const clientUrls = initialCluster.flatMap(({ name, peerUrls }) => {
     const clientUrl = old.find(({ peerUrl }) => peerUrl === peerUrls[0])?.clientUrl;
     return clientUrl === undefined ? [] : [`${name}=${clientUrl}`];
@@ -46,7 +46,7 @@ function startCommands(
       command: ['etcd', ...etcdFlags(start).map(([name, value]) => `--${name}=${value}`), ...quota],
     }));
   } catch (error) {
-    // If several new members share a host, their client ports cannot be guessed, so no commands are shown.
+    // If several new members share a host, their client ports cannot be guessed. The commands that start etcd are then omitted.
     if (isEtcdOpsError(error, 'USAGE')) return [];
     throw error;
   }

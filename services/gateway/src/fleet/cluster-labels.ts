@@ -1,14 +1,14 @@
 import type { Labels } from '../access/grants.ts';
 import type { FleetLines } from './fleet-lines.ts';
 
-/** The age at which cached labels are fetched again on their next use. */
+/** Cached cluster labels that are older than this are fetched again when they are next used. */
 const FRESH_MS = 5_000;
 /** Interval of background refreshes, so that the first request after a pause does not find stale labels. */
 const REFRESH_MS = 60_000;
 
 /**
- * Caches the labels of all clusters. They are needed for roles that apply only to clusters with certain labels. While no restorer responds,
- * the last known labels are used.
+ * Caches the labels of all clusters. They are needed for roles that apply only to clusters with certain labels. The labels come from the
+ * restorer service. While that service does not respond, the last known labels are used.
  */
 export class ClusterLabels implements Disposable {
   readonly #lines: Pick<FleetLines, 'read'>;

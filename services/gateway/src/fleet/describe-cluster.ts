@@ -73,8 +73,8 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
 }
 
 /**
- * Returns whether the task that sent a progress report has ended. The task has ended if the newest result for that kind of task is no older
- * than the report.
+ * Returns whether the task that sent a progress report has ended. It has ended if a task of the same kind recorded a result at or after the
+ * time of the report.
  */
 function hasEnded({ kind, at }: Progress, { last }: ClusterReport): boolean {
   const done = last[kind];
@@ -86,8 +86,8 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
 }
 
 /**
- * Returns the most recent task of each kind, newest first. A failed task that is being retried takes the place of the most recent
- * successful task of its kind.
+ * Returns the most recent task of each kind, newest first. If a task has failed and is being retried, it is listed instead of the most
+ * recent successful task of the same kind.
  */
 function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = report;

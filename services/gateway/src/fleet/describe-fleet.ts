@@ -66,8 +66,8 @@ export interface Wording {
 const STATE_ORDER = Object.keys(CLUSTER_STATES);
 
 /**
- * The number of clusters to process before yielding to the event loop. The browser requests the page's scripts at the same time, and those
- * requests must not wait.
+ * The number of clusters to process before yielding to the event loop. A browser requests the console's scripts while the cluster list is
+ * being built, and those requests must not have to wait.
  */
 const CLUSTERS_IN_TURN = 100;
 
@@ -85,7 +85,10 @@ export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, 
   };
 }
 
-/** Returns the problems of the fleet's own services. Restorers up to version 0.4 do not report which services are running. */
+/**
+ * Returns the problems of the fleet's services. The list of running services comes from the restorer service, which does not send it in
+ * version 0.4 and earlier.
+ */
 export function describeServices(
   { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
@@ -99,7 +102,10 @@ export function describeServices(
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }
 
-/** Finds the deletion alarm to which a reported problem refers. Restorers up to version 0.3 send only the newest alarm. */
+/**
+ * Finds the mass-deletion alarm to which a reported problem refers. In version 0.3 and earlier, the restorer service sends only the newest
+ * alarm.
+ */
 function alarmOf(
   { cluster, deletions }: ClusterReport,
   facts: object,

@@ -9,13 +9,13 @@ const FRESH_MS = 2_000;
 const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
 /**
- * Up to this age, a stale list is served while the next list is being fetched. Fetching takes a second for a thousand clusters on a busy
- * machine.
+ * The maximum age of a cached cluster list that is still served while a new list is being fetched. Fetching takes a second for a thousand
+ * clusters on a busy machine.
  */
 const USABLE_MS = 10_000;
 /**
- * How often the gateway sets `confirm` in its request. That flag makes the restorer service check its oldest cached cluster states against
- * the backup stores.
+ * How often the gateway sets the flag `confirm` when it requests the cluster list. The restorer service caches the state of each cluster's
+ * backups. The flag makes that service check the oldest entries of its cache against the backup stores.
  */
 const CONFIRM_MS = 30_000;
 

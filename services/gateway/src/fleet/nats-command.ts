@@ -1,7 +1,10 @@
 import { inboxPrefix } from '@etcd-ops/bus';
 import { composeCall } from '@etcd-ops/texts';
 
-/** A longer timeout for `nats req`. The default of 5 s is shorter than the time that a restorer may wait for a NATS leader election. */
+/**
+ * A longer timeout for `nats req`. The default of 5 s is too short, because the restorer service may have to wait for a NATS leader
+ * election before it replies.
+ */
 const TIMEOUT_FLAG = ['--timeout', '60s'];
 
 /**
@@ -25,8 +28,8 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   // Under Compose, the command runs in `nats-box`, which has its own connection settings and cannot read the console's files.
   if (composeCall() !== undefined) return ['nats', 'req', subject, JSON.stringify(request), ...TIMEOUT_FLAG];
   const { user, passwordFile, tokenFile, nkey, creds } = reach;
-  // Find the NATS role, because each role may subscribe only to its own inbox. With an NKey or a credentials file, the console has the role
-  // `gateway`.
+  // Find the role of the console's NATS user. The command must receive its reply in that role's inbox, because a role may not subscribe to
+  // other inboxes. With an NKey or a credentials file, the role is `gateway`.
   const role = user ?? ((nkey ?? creds) === undefined ? undefined : 'gateway');
   const options = Object.entries({
     server: reach.servers.join(','),

@@ -4,7 +4,7 @@ import { restoreCommandWords } from '@etcd-ops/texts';
 import { EtcdOpsError, issueTexts, joinTexts, newClusterToken } from '@etcd-ops/core';
 import { natsCommand, type NatsReach } from './nats-command.ts';
 
-/** Converts the console's restore form into a request to a restorer. */
+/** Converts the console's restore form into a NATS request to the restorer service. */
 export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanRequest, 'passwordHashes'> {
   const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
   return {
@@ -97,7 +97,8 @@ export function equivalentCommand(
   { flags, nats }: CommandReach,
 ): string[] {
   if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
-  // The restorer service writes a snapshot file into a new directory, whereas the CLI command writes it into the current directory.
+  // The restorer service writes a snapshot file into a new directory. `etcd-ops restore` writes the file into the current directory
+  // instead, so the command gets a file name.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
   return restoreCommandWords(flags, { ...request, ...file });
 }

@@ -6,8 +6,8 @@ const decompress = promisify(gunzip);
 
 /**
  * Sends a NATS request to the restorer service, and joins the pages of the response. Returns gzipped JSON, which `unpack` decodes.
- * @param onBegin Called for each progress message and each page. `reader` is the endpoint of the restorer replica that responds, if the
- * page includes it.
+ * @param onBegin Called for each progress message and each page. Its argument `reader` is the endpoint of the responding restorer replica,
+ * and is set only if the page names that endpoint.
  */
 export async function requestPacked(
   bus: Bus,

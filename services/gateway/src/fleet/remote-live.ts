@@ -10,8 +10,8 @@ import { requestPacked, unpack } from './packed-answer.ts';
 /** The bytes reserved for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
 /**
- * The NATS connections on which the restorer service has responded at least once. A "no responders" error usually means that the service
- * has no etcd credentials. On these connections, it means that the service is restarting.
+ * The NATS connections on which the restorer service has responded at least once. They are used to explain a "no responders" error. If the
+ * service has never responded, it probably has no etcd credentials. If it has responded before, it is restarting.
  */
 const answered = new WeakSet<Bus>();
 
@@ -79,7 +79,7 @@ export class RemoteLive implements Live {
         return;
       }
       if (quietUntil !== undefined && changes.events[0]?.data.isGap === true) {
-        // The compacted revisions had no changes under the prefix, so nothing was missed.
+        // etcd compacted revisions that this watch had not reached yet. Skip them: they contained no changes under the prefix.
         position = quietUntil;
         quietUntil = undefined;
         continue;
@@ -102,7 +102,7 @@ export class RemoteLive implements Live {
   async undoAccess(_opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess> {
     const { writer: bus, flags } = this.#options;
     return {
-      // If the restorers have no etcd credentials, this request also fails with a clear error.
+      // This request also checks the restorer service: it fails with a clear error if the service has no etcd credentials.
       revision: await this.#revision(),
       restorers: { bus, cluster: this.#cluster, user: writer?.user },
       flags: ['--cluster-name', this.#cluster, ...flags],

@@ -1,12 +1,12 @@
 import type { Role } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
-/** The details of an audit entry, such as key names and counts. They never include values. */
+/** The details of an audit entry, such as key names and counts. They never include the values of etcd keys. */
 export type AuditFacts = Readonly<Record<string, string | number | readonly string[]>>;
 
-/** An audit entry, which records what a user did and the outcome. It never contains a value. */
+/** An audit entry, which records what a user did and the outcome. It never contains the value of an etcd key. */
 export interface AuditLine {
-  /** The user name. It is absent for a one-time link, and for a sign-in attempt with an unknown user. */
+  /** The user name. It is absent if the user signed in with a one-time link, or if somebody tried to sign in with an unknown name. */
   user?: string;
   /** The highest role that the user has for the cluster. */
   role?: Role;
@@ -33,7 +33,7 @@ declare module 'fastify' {
     problemCode: string | undefined;
     /** The audit entry that was recorded when the response began. */
     auditLine: AuditLine | undefined;
-    /** Records the outcome of work that continued after the response had begun. */
+    /** Records the outcome in the audit log, for work that continued after the HTTP response had begun. */
     recordEnd(outcome: string, facts: AuditFacts): void;
   }
 }

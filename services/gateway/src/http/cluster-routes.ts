@@ -36,7 +36,7 @@ import { hostRestoreRoutes } from './host-restore-routes.ts';
 
 /** The timeout of a restore plan. Finding the point in time before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
-/** How long a request for a named backup waits for an earlier full snapshot to finish. */
+/** How long a request for a named backup waits if another full snapshot is already running. */
 const EARLIER_FULL = { snapshotMs: 15 * 60_000 };
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */

@@ -48,7 +48,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
   app.get('/api/v1/openapi.json', { config: { needs: 'see' }, schema: { hide: true } }, () => app.swagger());
 }
 
-/** Sets the media type of error responses in the OpenAPI document, because route schemas cannot name it. */
+/** Sets the media type of error responses in the OpenAPI document, because a route's schema cannot specify a media type. */
 function asProblem({ responses = {} }: Operation): void {
   const { default: problem } = responses;
   const schema = problem?.content?.['application/json'];

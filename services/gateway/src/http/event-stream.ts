@@ -57,7 +57,8 @@ export function sendEvents(
   read: (start: EventStreamStart) => AsyncIterable<StreamEvent>,
   { heartbeatMs = HEARTBEAT_MS }: EventStreamOptions = {},
 ): FastifyReply {
-  // If the browser disconnected during the session check, no `close` event will follow to end the stream.
+  // The browser may have disconnected while its sign-in was being checked. Stop here, because no `close` event would come to end the
+  // stream.
   if (reply.raw.destroyed) return reply.hijack();
   const { session, headers } = request;
   const open = openStreams.get(session) ?? 0;

@@ -20,7 +20,7 @@ export interface FleetConnection {
    * The NATS connection that has permission to request reads and writes on running clusters. It is absent by default, and may be set later.
    */
   writer?: Bus | undefined;
-  /** The error to return if a request needs a running cluster and there is no `writer`. */
+  /** The error to return if a request needs access to a running etcd, but the NATS connection `writer` is not set. */
   absence?: RefusalCode;
   /** The cached status reports of all clusters. */
   lines: FleetLines;

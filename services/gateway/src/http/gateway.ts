@@ -53,7 +53,7 @@ export interface GatewayOptions {
   describeFailure: DescribeFailure;
   /** Called for failures that are bugs of this program. */
   onFault: (error: unknown) => void;
-  /** Called when a renewed certificate cannot be used, once per cause. */
+  /** Called when a renewed TLS certificate cannot be used. It is called only once for each distinct error. */
   onCertificateFailure?: (error: unknown) => void;
 }
 

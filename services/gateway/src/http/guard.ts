@@ -14,7 +14,10 @@ export interface Access extends Disposable {
   secret?: string;
   /** The error code for requests without a session. */
   refusal: RefusalCode;
-  /** Returns whether a request that needs no permission is also allowed without a session, like the sign-in page. */
+  /**
+   * Returns whether a sender who is not signed in may make this request, for example for the sign-in page. It applies only to requests that
+   * need no permission.
+   */
   isPublic(request: FastifyRequest): boolean;
   /** @throws HttpProblem for requests from pages of other sites. */
   checkOrigin(request: FastifyRequest): void;

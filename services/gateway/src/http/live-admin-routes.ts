@@ -20,7 +20,7 @@ const EVENTS = {
   content: { 'text/event-stream': { schema: z.string() } },
 };
 
-/** Routes of `/api/v1/clusters/{cluster}/live` for changes as they happen, leases, users and roles. */
+/** The routes under `/api/v1/clusters/{cluster}/live` for watching changes, and for etcd's leases, users and roles. */
 export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(

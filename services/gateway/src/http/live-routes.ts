@@ -30,15 +30,18 @@ export interface LiveClusters {
   get(cluster: string): Live | undefined;
   /** Returns the flags with which a command connects to a running cluster, even if the cluster is currently unreachable. */
   flagsOf?(cluster: string): readonly string[];
-  /** Returns whether a command writes to the cluster through the restorers or directly, or undefined if neither is known to work. */
+  /**
+   * Returns how a printed command can write to the cluster: over `nats` through the restorer service, or directly to etcd's `endpoints`.
+   * Returns undefined if neither method is known to work.
+   */
   commandUses?(cluster: string): 'nats' | 'endpoints' | undefined;
   /** The error code for a cluster that this server cannot reach. */
   absence: RefusalCode;
 }
 
 /**
- * Returns the running cluster of a route.
- * @throws HttpProblem with the code of `absence`
+ * Returns access to the running cluster that a route's path names.
+ * @throws HttpProblem with the error code `clusters.absence`, if this server cannot reach that cluster.
  */
 export function liveIn(clusters: LiveClusters, { cluster }: { cluster: string }): Live {
   const live = clusters.get(cluster);

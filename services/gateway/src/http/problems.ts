@@ -59,7 +59,7 @@ export function languageOf(accepted: string | undefined): Language {
  */
 const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
-/** Returns the error page for users without access. It has no styles, because loading them would need access. */
+/** Returns the error page for users without access. The page has no styles, because these users may not load the style sheet. */
 export function problemPage({ title, detail, remedy, code }: Problem, language: Language, base = ''): string {
   const [head, ...lines] = [title, detail, remedy].map((text) =>
     text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`).replaceAll(/`([^`]+)`/g, '<code>$1</code>'),

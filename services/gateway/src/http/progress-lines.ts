@@ -17,7 +17,10 @@ interface LinesReply {
   send(payload: never): unknown;
 }
 
-/** Starts a write to a running cluster, and responds with one line for each step. Both the start and the end of the write are audited. */
+/**
+ * Starts a write to a running cluster, and streams its progress in the response, one line per step. Both the start and the end of the write
+ * are audited.
+ */
 export async function answerWithProgress(
   request: Pick<FastifyRequest, 'auditFacts' | 'problemOf' | 'recordEnd'>,
   reply: LinesReply,

@@ -80,8 +80,8 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);
           const confirmation = openConfirmation(seal, body.plan);
-          // Start the response and write its audit entry immediately. The rollback first pins the current state to keep it restorable, and
-          // may have to wait for the next delta to do so.
+          // Start the response and write its audit entry immediately, because the rollback may be slow to begin. It first protects the
+          // current state from deletion with a pin, and may have to wait until the next delta has backed up that state.
           send({ state: 'opening' });
           const onProgress = progressLines(send);
           const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });
@@ -102,7 +102,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
 
 function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): RollbackRequest {
   const request: RollbackRequest = undeleteRequestAt(place, body);
-  // `lastChange` undoes the newest change of a key, so the revision is looked up instead of taken from the URL.
+  // `lastChange` undoes the newest change of a key. The rollback finds that revision itself, so leave out the point in time from the URL.
   const { revision: _revision, timeline: _timeline, ...withoutMoment } = request;
   return body.lastChange === true ? withoutMoment : request;
 }

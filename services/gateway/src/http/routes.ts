@@ -50,7 +50,7 @@ function hiddenValue({ value, since, isEqual }: Value): Value {
   };
 }
 
-/** Routes of `/api/v1`, the only interface that the pages use. */
+/** The routes under `/api/v1`. The console's pages get all their data through this API. */
 export function routes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(

@@ -19,7 +19,8 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
 }
 
 /**
- * Serves the session, from which the pages decide whether to show the sign-in form and which actions to offer.
+ * Serves the user's sign-in state and permissions. The console's pages use them to decide whether to show the sign-in form, and which
+ * actions to offer.
  * @param lines The cache of cluster reports, if the console shows a fleet.
  */
 export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> | undefined): FastifyPluginAsyncZod {

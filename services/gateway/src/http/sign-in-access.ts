@@ -177,7 +177,7 @@ export class SignInAccess implements Access {
   #addProviderRoutes(app: FastifyInstance, provider: OidcProvider): void {
     const cookieOf = (request: FastifyRequest) => {
       const { name, options } = this.#cookieOf(request);
-      // SameSite must be Lax, because the browser returns from the provider's site.
+      // SameSite must be Lax, so that the browser sends this cookie when the OIDC provider's site redirects back to the console.
       return { name: `${name}-oidc`, options: { ...options, sameSite: 'lax' as const } };
     };
     const limit = app.createRateLimit({

@@ -108,7 +108,7 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
     const request = kubeTarget === undefined ? asked : withoutTarget;
     return {
       ...summarizePlan(result),
-      // An API server reports no etcd revision, so use the revision of the result in that case.
+      // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
       ...(kubeTarget?.mayWrite(place.cluster) !== false && sealPlan(seal, { confirmation, result })),

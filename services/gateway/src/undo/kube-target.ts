@@ -12,8 +12,8 @@ export interface KubeTarget {
 }
 
 /**
- * Returns the name by which a request selects this API server in `kubeTarget`. It is the kubeconfig context, limited to the allowed
- * characters.
+ * Returns the name by which a request selects this API server in its field `kubeTarget`. The name is that of the kubeconfig context, with
+ * each run of unsupported characters replaced by `-`.
  */
 export function kubeTargetName({ api }: KubeTarget): string {
   // Keep the end of a long name, because the context names of cloud providers end with the cluster name.
