@@ -87,9 +87,11 @@ export async function compactHistory(
 }
 
 /**
- * Returns the newest backed-up revision of this cluster's history. Right after a restore there is no such revision, so nothing is compacted
- * until capture resumes. If deltas are disabled, a restore is detected by a different cluster id, or by a current revision that is lower
- * than the revision of the newest full snapshot.
+ * Returns the newest backed-up revision that belongs to the cluster's current history. Right after a restore, the backups belong to the
+ * previous history, so nothing is compacted until the restored cluster is being backed up.
+ *
+ * If deltas are disabled, a restore is detected by comparing the cluster with the newest full snapshot. A restored cluster has a different
+ * cluster id, or a lower revision.
  */
 async function storedRevision(
   { member, head, clusterId }: { member: EtcdMember; head: number; clusterId: string },

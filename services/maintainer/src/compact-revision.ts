@@ -4,9 +4,9 @@ import type { CallOptions, EtcdMember, WatchSink } from '@etcd-ops/etcd-client';
 const IGNORE_EVENTS: WatchSink = { created: () => {}, row: () => {}, batch: () => {}, progress: () => {} };
 
 /**
- * Returns the compact revision of a member, or -1 if the member was never compacted. etcd reports the compact revision when it cancels a
- * watch from revision 1. If there was no compaction, such a watch would deliver the whole history instead. The function therefore first
- * checks with a read whether there was a new compaction.
+ * Returns the compact revision of a member, or -1 if the member was never compacted. The function starts a watch from revision 1, which
+ * etcd cancels with a response that contains the compact revision. On a member that was never compacted, that watch would deliver the whole
+ * history instead. The function therefore first tries to read an old revision, and starts the watch only if that revision is compacted.
  * @param known The result of an earlier call, or -1. If that revision can still be read, nothing was compacted since.
  * @throws EtcdOpsError if a call to etcd fails.
  */

@@ -6,8 +6,8 @@ export const ATTEMPTS_MAX = 3;
 export const FIRST_PAUSE_MS = 30_000;
 const PAUSE_MS_MAX = 600_000;
 /**
- * The expiry limit for a task that has no maintenance window. The task expires if the maintainer process started more than this many
- * milliseconds after the task's scheduled time (`tick`).
+ * A scheduled defragmentation without a maintenance window expires if the maintainer process started more than this many milliseconds after
+ * the scheduled time (`tick`).
  */
 const RESTART_MS_MAX = 600_000;
 

@@ -1,6 +1,6 @@
 import type { MemberView } from '@etcd-ops/actions/defrag';
 
-/** Which members may be asked for a hash now. */
+/** The members that may be asked now for a hash of their data (HashKV). */
 export type WitnessPlan =
   /** Members have cached a hash during a compaction. A cached hash costs nothing to request, so all of these members are asked. */
   | { kind: 'free'; members: MemberView[] }
@@ -16,14 +16,20 @@ export interface WitnessPlanInput {
   /** When a member last computed a hash by reading all its data, or undefined if that never happened. */
   lastScanMs: number | undefined;
   nowMs: number;
-  /** `free` allows only the hashes that etcd caches during compactions. `follower` also allows a full scan on a follower. */
+  /**
+   * Which hashes may be requested. `free` allows only the hashes that etcd caches during compactions. `follower` also lets a follower
+   * compute a hash by reading all its data.
+   */
   mode: 'free' | 'follower';
 }
 
 /** The first etcd version whose members cache the hash that they compute during a compaction. */
 const FREE_SINCE = [3, 5, 5] as const;
 const SCAN_EVERY_MS = 3_600_000;
-/** The smallest cluster in which a member may run a full scan. In a smaller cluster, the scan could block the quorum or the clients. */
+/**
+ * The smallest cluster in which a member may be asked to hash all its data. That member is blocked meanwhile, which in a smaller cluster
+ * could block the quorum or the clients.
+ */
 const MEMBERS_MIN = 3;
 
 /**

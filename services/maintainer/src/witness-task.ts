@@ -30,7 +30,7 @@ export interface WitnessTaskOptions {
   metrics: WitnessMetrics;
   clock: Clock;
   signal: AbortSignal;
-  /** The previous witness task of this cluster. */
+  /** The result of this cluster's previous `witness` task, which records etcd's hashes. */
   lastDone?: LastDone | undefined;
 }
 
@@ -90,15 +90,17 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   };
   const guess = planFrom(known);
   if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
-  // List the recorded hashes only from a compact revision onwards, because the revision of a hash is never below its compact revision. The
-  // mode `follower` starts at an earlier compaction, because it must also find the time of the last full scan.
+  // List only the hashes that were recorded at or after the compact revision. That is enough, because the revision of a hash is never below
+  // its compact revision. In the mode `follower`, start at an earlier compaction, because the listing must also show when a member last
+  // scanned all its data.
   const since = spec.proof.witnesses === 'follower' ? known.compactRevision : compactRevision;
   const from = { timeline, revision: Math.max(1, since) };
   const last = await readLastWitnesses(store, cluster, from, signal);
   const plan = planFrom(last);
   if (plan.kind === 'none') return nothing(plan.reason, { timeline, ...last });
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
-  // Check the history first, so that no member scans all its data for a hash that could not be stored afterwards.
+  // First check that the member's history has not diverged from the backups. Otherwise a member could scan all its data for a hash that
+  // cannot be stored afterwards.
   const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
   if (history !== 'same') return nothing(HISTORY_MISMATCH[history], { timeline, ...last });
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
@@ -145,7 +147,8 @@ async function requestWitness(
   try {
     const member = memberOf(etcd, view);
     const answer = await member.hashKV(revision, revision === 0 ? { signal: call.signal } : call);
-    // Check the history after reading the hash. If the member has the captured changes now, it also had them when it computed the hash.
+    // Check for a diverged history after reading the hash. If the member has the backed-up changes now, it also had them when it computed
+    // the hash.
     const history = await checkHistory(member, options);
     if (history !== 'same') {
       logger.warn(
@@ -165,7 +168,8 @@ async function requestWitness(
       revision: answer.revision,
       compactRevision: answer.compactRevision > 0 ? answer.compactRevision : -1,
       hash: answer.hash,
-      // A compaction computes its hash before it removes anything, so that hash refers to the previous compact revision.
+      // A compaction computes its hash before it removes anything. A hash from a compaction therefore reports the previous compact
+      // revision.
       source: revision > 0 && answer.compactRevision < revision ? 'compaction' : 'scan',
       askedAt: new Date(clock.now()).toISOString(),
     };
@@ -231,7 +235,7 @@ async function readLastWitnesses(
   const record = await readWitness(store, newest.key, [], { signal });
   const lastMs = Math.max(...entries.map(({ askedAtMs }) => askedAtMs));
   if (record === undefined) return { compactRevision: -1, scanMs: lastMs };
-  // A hash from a compaction has the revision of that compaction.
+  // For a hash that was computed during a compaction, `revision` is the revision of that compaction.
   return { compactRevision: record.source === 'compaction' ? record.revision : record.compactRevision, scanMs: lastMs };
 }
 
@@ -248,7 +252,10 @@ function nothing(reason: string, known?: LastWitnesses & { timeline: number }): 
   return { changed: false, summary: { reason, ...(known === undefined ? {} : { known }) } };
 }
 
-/** Returns what the previous task knew about the recorded hashes, or nothing if it has no data about this timeline. */
+/**
+ * Returns the information about recorded hashes that the previous task saved. Information about another backup history (timeline) is
+ * ignored.
+ */
 function knownWitnesses(done: LastDone | undefined, timeline: number): LastWitnesses {
   const known = done?.ok === true ? done.summary['known'] : undefined;
   const none = { compactRevision: -1, scanMs: undefined };
