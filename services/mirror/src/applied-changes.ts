@@ -3,7 +3,7 @@ import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/etcd
 import type { SourceRevision } from './source-revision.ts';
 
 /**
- * Returns a revision of the source without the changes that the user told the mirror to skip. Each skip request names either one whole
+ * Returns the changes of one source revision, except those that the user told the mirror to skip. A skip request names either one whole
  * revision, or the deletions under a prefix up to a time (`beforeMs`) or up to a revision (`upTo`). A change without a value is a deletion.
  */
 export function withoutSkipped(
@@ -26,9 +26,9 @@ export function withoutSkipped(
 }
 
 /**
- * Keeps only the final change of each key in a revision. A source transaction can both delete and put a key, because etcd's duplicate check
- * (`checkIntervals`) misses range deletions that extend to the end of the key space. The mirror sends changes key by key, so the target
- * would reject such a pair as a duplicate.
+ * Keeps only the final change of each key in a revision. One source transaction can both delete and put the same key, because etcd's check
+ * for duplicate keys (`checkIntervals`) overlooks range deletions that extend to the end of the key space. The mirror sends each deletion
+ * as a single key, so the target would detect the duplicate and reject the transaction.
  */
 export function withLastChanges(revision: SourceRevision): SourceRevision {
   const { changes } = revision;

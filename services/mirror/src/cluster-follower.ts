@@ -35,7 +35,7 @@ export class ClusterFollower {
     }
   }
 
-  /** Repairs the target with another copy. `again` tells the mirror's loop to continue without waiting. */
+  /** Repairs the target by copying the source once more. The result `again` tells the mirror's loop to continue without waiting. */
   async compareAgain(): Promise<'again'> {
     await this.catchUp();
     return 'again';

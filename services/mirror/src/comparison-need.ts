@@ -4,8 +4,8 @@ import type { RangeGuard } from './range-guard.ts';
 import { OrdersChanged } from './state-copier.ts';
 
 /**
- * How long a promotion (the failover to the target) waits for a resync that is due. A resync reads the backups, which are usually some
- * seconds behind the event stream.
+ * How long a promotion (the failover to the target) waits for a pending resync, which makes the target equal to the source. A resync reads
+ * the backups, which usually lag some seconds behind the changes that the mirror has applied.
  */
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
@@ -58,8 +58,9 @@ export class ComparisonNeed {
   }
 
   /**
-   * Checks whether another client wrote to the range. MUST be called while no transaction is in flight.
-   * @param upTo The target revision up to which to check. With `isPatient`, the check waits longer for the watch to reach that revision.
+   * Checks whether another client wrote to the mirrored range at the target. MUST be called while no transaction is in flight.
+   * @param upTo The target revision up to which to check. Writes are detected by a watch on the target. With `isPatient`, the check waits
+   * longer for that watch to reach `upTo`.
    */
   async judge(upTo?: number, { isPatient = false } = {}): Promise<void> {
     const { isDue } = this;
@@ -71,8 +72,8 @@ export class ComparisonNeed {
   /** Reads the mirror's checkpoint and the user's commands from the target again. */
   async reload(): Promise<void> {
     if ((await this.#guard.reload()) === 'changed') this.isDue = true;
-    // Another process of this mirror has written in the meantime. Adopt the leases of that process, because nothing else renews them after
-    // it exits.
+    // Another process of this mirror has written in the meantime. Take over renewing the etcd leases that it created at the target, because
+    // they would expire after that process exits.
     if (this.#guard.takeTakeover()) await this.#leases.load();
   }
 }

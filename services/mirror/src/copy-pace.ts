@@ -11,8 +11,9 @@ const SHARED_MS = 5_000;
 const PAUSE_MS_MAX = 20;
 
 /**
- * Throttles a copy while other clients write to the target. etcd applies transactions one at a time, so the writes of those clients would
- * otherwise wait behind the copy. Such writes are detected as revisions that the mirror did not create.
+ * Throttles a mirror's copy while other clients write to the target. etcd applies transactions one at a time, so the writes of those
+ * clients would otherwise wait behind the copy. Another client is detected when the target's revision grows by more than the mirror's own
+ * transactions explain.
  */
 export class CopyPace {
   readonly #clock: Pick<Clock, 'now'>;

@@ -13,8 +13,8 @@ import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
   /**
-   * The source's state at the mirror's checkpoint. If it is given, the copy does not reapply changes that the user had the mirror skip
-   * before the checkpoint.
+   * The source's state at the last revision that the mirror applied (its checkpoint). If this state is given, the copy leaves out the
+   * changes up to that revision that the user told the mirror to skip.
    */
   base?: SourceState | undefined;
   target: MirrorTarget;
@@ -26,9 +26,9 @@ export interface CopyWholeOptions {
 }
 
 /**
- * Resyncs a mirror's target to a state of the source by writing all differences, and updates the log and the metrics. Warns if the copy may
- * have applied changes that the user told the mirror to skip.
- * @param lacking The reason to log if the copy is needed only because the changes up to this state cannot be replayed.
+ * Makes a mirror's target equal to a state of the source by writing all differences, and updates the log and the metrics. Warns if the copy
+ * may have applied changes that the user told the mirror to skip.
+ * @param lacking Why the changes up to this state cannot be replayed one by one. It is logged if there is no other reason for the copy.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
   const { target, copier, need, logger, metrics, base } = options;

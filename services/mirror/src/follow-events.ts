@@ -44,8 +44,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
    */
   const ttls = new Map<bigint, number>();
   for await (const { sequence, headers, data, pending } of followStream(bus, stream)) {
-    // Compute the newest revision read so far. A `start` event marks where the watcher service began capturing changes. An old `start`
-    // event moves the assembler back to that revision, but the mirror's position must not move back.
+    // Compute the newest revision read so far. The mirror's position must never move back, but the revision that `assembler` expects can.
+    // That happens at an old `start` event, which marks the revision at which the watcher service began capturing changes.
     const known = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
@@ -53,8 +53,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // The stream has a gap or belongs to another cluster, so the mirror must catch up from the backups.
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
-      // When the stream is trimmed, its final message remains, and may contain only a part of an event. Detect that here, because an idle
-      // source sends no further message that would reveal the missing part.
+      // A large event is split over several messages. Trimming the stream keeps only the final message, which may hold just a part of an
+      // event. Detect that now, because an idle source sends no further message that would reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
         if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';
@@ -62,7 +62,8 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
     }
     if (event?.kind === 'start') {
       if (event.timeline !== from.timeline || event.revision > known) return 'behind';
-      // Report how many messages are pending, because this `start` event may be the last message of the stream.
+      // Report the number of pending messages now. This `start` event may be the last message of the stream, and then no later call would
+      // report it.
       await onRevisions([], pending);
       continue;
     }

@@ -5,14 +5,14 @@ import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-reco
 const REOPEN_MS = 1_000;
 const PROGRESS_MS = 20;
 /**
- * How many progress responses are ignored by a watch that starts at a past revision. etcd sends past events only every 100 ms
- * (`syncWatchersLoop`), and old etcd versions may report progress before they have sent those events. The limit is a count instead of a
- * duration, because a timer would keep running while etcd is stalled.
+ * The number of progress responses to ignore on a watch that starts at a past revision. Old etcd versions may report progress before they
+ * have sent the past events, which etcd sends only every 100 ms (`syncWatchersLoop`). The limit is a count instead of a duration, because a
+ * timer would keep running while etcd is stalled.
  */
 const EARLY_ANSWERS = 15;
 /**
- * The maximum number of revisions to remember as possible writes by other clients. Dropping the rest is safe, because one such write is
- * enough to detect another client.
+ * The maximum number of revisions to remember as possible writes by other clients. Further revisions can safely be dropped, because a
+ * single write is enough to detect another client.
  */
 const UNCLAIMED_MAX = 10_000;
 
@@ -43,8 +43,8 @@ export class ForeignWrites implements Disposable {
    */
   readonly #repeated = new Map<number, ReadonlySet<string>>();
   /**
-   * One example write for each revision that is not known to come from this mirror. If a revision has both puts and deletions, a put is
-   * kept.
+   * One example write for each revision that another client may have created. If a revision has both puts and deletions, the example is a
+   * put.
    */
   readonly #unclaimed = new Map<number, ForeignWrite>();
   /** The lowest revision for which some watch events may still be missing. */
@@ -158,8 +158,8 @@ export class ForeignWrites implements Disposable {
         },
         // Use the revision of the last event. The response header has etcd's current revision, which can be ahead of the events.
         batch: () => this.#passed(this.#seen),
-        // Before etcd 3.4.25 and 3.5.8, a progress notification may overtake events. So it does not prove that the events of the mirror's
-        // transactions have arrived.
+        // Before etcd 3.4.25 and 3.5.8, a progress notification may arrive ahead of earlier events. A notification therefore does not prove
+        // that the events of the mirror's own transactions have arrived.
         progress: (headerRevision) => {
           if (answersToIgnore-- > 0) return;
           this.#reached = Math.max(this.#reached, headerRevision);

@@ -34,7 +34,9 @@ export interface LiveFollowerOptions {
   onTtl: (lease: bigint, ttlSeconds: number) => void;
   /** Called before each transaction. If it returns true, `followLive` ends with `changed`. */
   mustEnd: () => Promise<boolean>;
-  /** Checks for new *orders*: the user's commands, such as pause or promote. Called about once a second while nothing is written. */
+  /**
+   * Checks whether the user has issued a new command, such as pause or promote. It is called about once a second while nothing is written.
+   */
   hasNewOrders: () => Promise<boolean>;
   /** Called about once a second while the target has all changes. */
   onCaughtUp?: (() => void) | undefined;

@@ -24,7 +24,7 @@ const RETRY_MS = 1_000;
 
 export interface LiveSourceOptions {
   mapping: KeyMapping;
-  /** Accepts a changed cluster id, and treats it as a restore of the same source. */
+  /** If true, a change of the source's cluster id is accepted, and treated as a restore of the same source cluster. */
   mayBeOther: boolean;
   clock: Clock;
 }
@@ -53,8 +53,8 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Returns the newest state of the source. If the source was restored, its history has diverged from the checkpoint's, so the state gets a
-   * new timeline number.
+   * Returns the newest state of the source. If the source was restored from a backup, its history has diverged from the history that the
+   * mirror has applied. The state then gets a new timeline number, which identifies the new history.
    */
   async newest(known: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
@@ -120,11 +120,11 @@ export class LiveSource implements ChangeFeed {
   }
 
   /**
-   * Runs one watch and advances the position. Returns `other` if the source's history has diverged, and `late` if an event arrives for a
-   * revision that the position has already passed.
+   * Runs one watch on the source, and advances the mirror's read position. Returns `other` if the source's history has diverged. Returns
+   * `late` if an event arrives for a revision that the position has already passed.
    *
-   * `fragment` is set if a revision was too large for one response. A watch with fragmentation ends as soon as the position has advanced,
-   * because fragmenting another large deletion would keep etcd busy for minutes.
+   * `fragment` turns on etcd's watch fragmentation, and is set if a revision was too large for one response. The watch then ends as soon as
+   * the position has advanced, because fragmenting another large deletion would keep etcd busy for minutes.
    */
   async #watch(
     position: FeedOptions['from'],

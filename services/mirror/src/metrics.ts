@@ -25,7 +25,7 @@ export interface MirrorMetrics {
 
 const LAG_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60, 600, 3600];
 
-/** Creates the metrics of one mirror. Its `name` goes into the label that other services use for the cluster. */
+/** Creates the metrics of one mirror. The mirror's `name` is the value of the metric label in which other services put the cluster name. */
 export function createMirrorMetrics(
   metrics: Metrics,
   name = '',

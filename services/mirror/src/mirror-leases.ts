@@ -51,11 +51,17 @@ export class MirrorLeases {
    * at the target.
    */
   readonly #granting = new Map<bigint, Promise<bigint>>();
-  /** The new TTLs of lease IDs that the source has granted again. Clients may choose an ID, and reuse it after its lease has ended. */
+  /**
+   * The new TTL of each lease ID that was granted a second time at the source. Clients may choose a lease ID, and reuse it after its lease
+   * has ended.
+   */
   readonly #regranted = new Map<bigint, number>();
   /** The leases that are being replaced: some of their keys still have the previous lease. */
   readonly #moving = new Set<MirroredLease>();
-  /** The source leases whose counterpart at the target has expired, and whose record has not been deleted yet. */
+  /**
+   * The source leases whose corresponding lease at the target has expired. A lease stays in this set until its record at the target is
+   * deleted.
+   */
   readonly #expired = new Set<bigint>();
   /** The number of leases that expired while no mirror renewed them. etcd has deleted their keys. */
   #lost = 0;
@@ -107,8 +113,9 @@ export class MirrorLeases {
   }
 
   /**
-   * Deletes the records of expired leases. It MUST be called only after `mustCompare` is set in the checkpoint, which requests a resync.
-   * Until then, only these records would tell a restarted mirror that keys are missing from the target.
+   * Deletes the records of expired leases from the target. It MUST be called only after `mustCompare` is set in the mirror's checkpoint,
+   * which requests a resync. Until that flag is set, these records are the only way for a restarted mirror to find out that keys have
+   * expired at the target.
    */
   async forgetExpired(): Promise<void> {
     const { signal, clock } = this.#options;
@@ -147,7 +154,7 @@ export class MirrorLeases {
     else this.#regranted.set(source, ttlSeconds);
   }
 
-  /** The leases of the source that have a counterpart at the target. */
+  /** The source leases for which the mirror has granted a corresponding lease at the target. */
   get sources(): Iterable<bigint> {
     return this.#bySource.keys();
   }
@@ -163,8 +170,8 @@ export class MirrorLeases {
   }
 
   /**
-   * Replaces each lease whose TTL has changed at the source, by moving its keys to a new lease. Each step is recorded at the target before
-   * it is taken, so that another process can continue the move. It MUST be called while no transaction is in flight.
+   * Replaces each target lease whose TTL has changed at the source, by moving its keys to a new lease. Each step is first recorded at the
+   * target, so that another process can finish an interrupted move. This method MUST be called while no transaction is in flight.
    */
   async moveRegranted(target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';

@@ -110,8 +110,10 @@ export class Mirror implements Disposable {
 
   /**
    * Sets the target to the backed-up state that `restoreTo` selects, which may be earlier or later than the target's current state. Returns
-   * false if the target already has that state. If `restoreTo` selects the newest backup and the user has requested a promotion, the target
-   * is promoted instead.
+   * false if the target already has that state.
+   *
+   * If `restoreTo` selects the newest backup and the user has requested a promotion (the failover to the target), this method promotes the
+   * target instead.
    * @throws EtcdOpsError USAGE if the mirror is paused and `restoreTo` selects the newest backup.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
@@ -183,13 +185,14 @@ export class Mirror implements Disposable {
   async #step(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
-    // Check the checkpoint's owner, because another mirror may have started under the same name at the same time.
+    // Check that the checkpoint at the target belongs to this mirror. A different mirror may have started under the same name at the same
+    // time.
     if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
     if (orders.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
-    // Once the mirror has reached the revision at which the target is promoted, clients may already be writing to the target. So check for
-    // their writes only before that revision.
+    // Check for writes by other clients only while the mirror has not reached the revision of the failover (promotion). From that revision
+    // on, clients are allowed to write to the target.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
@@ -213,8 +216,8 @@ export class Mirror implements Disposable {
       if (end === 'changed') return 'again';
     }
     const hasMoved = await this.#states.catchUp();
-    // Report progress if the target has advanced, or if the mirror is deliberately delayed. Otherwise, finding no newer backup proves
-    // nothing, because the source may have changes that are not backed up yet.
+    // Report progress if the target has advanced, or if the mirror is deliberately delayed. Finding no newer backup does not count as
+    // progress by itself, because the source may have changes that are not backed up yet.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
     if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
@@ -224,8 +227,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Limits each of the user's requests to skip deletions, so that it ends at the source's current revision. The limit cannot be a time,
-   * because watch events have no timestamps. Returns whether any request was changed.
+   * Gives each of the user's requests to skip deletions an upper limit, which is the source's current revision. The limit cannot be a time,
+   * because watch events have no timestamps. Returns whether a request was changed.
    */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
@@ -238,8 +241,8 @@ export class Mirror implements Disposable {
   }
 
   /**
-   * Resyncs the mirrored key range with the source. Opening a backup is slow, so the mirror may restart in the meantime. `mustCompare` is
-   * therefore set in the checkpoint first, which makes a restarted mirror resync too.
+   * Resyncs the mirrored key range with the source. The resync has to open a backup, which is slow, and the mirror may be restarted
+   * meanwhile. This method therefore first sets `mustCompare` in the stored checkpoint, so that a restarted mirror also resyncs.
    */
   async #compareAgain(position: Checkpoint): Promise<'wait' | 'again'> {
     const { version: _, writer: __, ...rest } = position;
@@ -259,7 +262,7 @@ export class Mirror implements Disposable {
     else await this.#resync.judge(await this.#target.head(), { isPatient: true });
   }
 
-  /** Checks that the range may be written, and starts to watch it. */
+  /** Checks that the mirror may write to its key range at the target, and starts to watch that range for writes by other clients. */
   async #begin(): Promise<void> {
     this.#head = await loadTarget(this.#target, this.#options.keys);
     const { mustCompare } = await claimRange(this.#target, this.#options);
@@ -270,12 +273,12 @@ export class Mirror implements Disposable {
     if (checkpoint === undefined || checkpoint.copying === true) return;
     noteReached(this.#target, this.#options.metrics);
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
-    // An etcd watch numbers the changes within a revision differently than the NATS event stream does. With a watch, a partly written
-    // revision must therefore be written again from its start.
+    // A revision may have been only partly written. If the changes come from an etcd watch, write that revision again from its start,
+    // because a watch numbers the changes within a revision differently than the NATS event stream does.
     const mustRepeat = part !== undefined && this.#options.live !== undefined;
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
-    // Resync if the `leases` option has changed. The exception is a change to `none` while the target has no mirrored leases.
+    // Resync if the `leases` option has changed. No resync is needed if the option changed to `none` and the target has no mirrored leases.
     if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#resync.isDue = true;
     const { isDue } = this.#resync;
     if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;
@@ -316,8 +319,8 @@ export class Mirror implements Disposable {
 
   async #promote(): Promise<'promoted' | 'again'> {
     const { clock, logger, metrics } = this.#options;
-    // Renew every lease, so that clients have the whole TTL to reconnect after the promotion. If a lease has expired, its keys are written
-    // again before the promotion.
+    // Renew every lease, so that clients have the whole TTL to reconnect after the failover to the target. If a lease has already expired,
+    // etcd has deleted its keys, so the mirror first writes those keys again.
     if (await this.#leases.checkLost()) return 'again';
     if ((await this.#leases.moveRegranted(this.#target)) === 'changed') throw new OrdersChanged();
     if ((await this.#target.order({ ...this.#target.orders, promotedMs: clock.now() })) === 'changed') {

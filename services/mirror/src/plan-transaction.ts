@@ -18,8 +18,8 @@ export interface TransactionLimits {
 }
 
 /**
- * The default limits. etcd's default `--max-txn-ops` is 128, and the checkpoint needs one operation. etcd's default `--max-request-bytes`
- * is 1.5 MiB.
+ * The default limits of a transaction. etcd allows 128 operations by default (`--max-txn-ops`), and one of them is needed to write the
+ * mirror's checkpoint. etcd's default `--max-request-bytes` is 1.5 MiB.
  */
 export const LIMITS_DEFAULT: TransactionLimits = { changes: 127, bytes: 1024 * 1024 };
 /** The bytes that a change needs in a request in addition to its key and value. */
@@ -27,7 +27,7 @@ const CHANGE_OVERHEAD_BYTES = 32;
 
 export interface PlannedTransaction {
   changes: SourceChange[];
-  /** The target has this position after the transaction. */
+  /** How far the target has applied the source's changes once this transaction is committed. */
   position: Position;
   observedMs: number;
   /** The number of revisions at the front of the queue that this transaction completes. */

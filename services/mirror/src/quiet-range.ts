@@ -3,8 +3,8 @@ import type { SourceRevision } from './source-revision.ts';
 /** How often a progress notification is requested from the watch. */
 export const PROGRESS_MS = 1_000;
 /**
- * The number of consecutive progress notifications, with no event between them, that confirm that the key range is unchanged. The
- * checkpoint may then advance to the revision of the earliest of these notifications.
+ * A key range counts as unchanged after this many progress notifications have arrived without an event between them. The mirror may then
+ * advance its checkpoint to the revision of the earliest of these notifications.
  */
 const CONFIRMING_ANSWERS = 5;
 
@@ -29,8 +29,8 @@ export class QuietRange {
   }
 
   /**
-   * Records a progress notification. Once the key range is known to be unchanged up to some revision, returns that revision with no
-   * changes.
+   * Records a progress notification. Once the key range is known to be unchanged up to some revision, the method returns that revision as a
+   * `SourceRevision` with an empty list of changes.
    */
   answer(head: number, nowMs: number): SourceRevision | undefined {
     // Treat notifications that arrive together as one, because they have only queued up while the watch was paused.

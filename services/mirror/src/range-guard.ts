@@ -64,8 +64,8 @@ export class RangeGuard implements Disposable {
   }
 
   /**
-   * Starts the watch, and checks whether other clients wrote while the mirror was not running. A resync would otherwise overwrite those
-   * writes unnoticed. `replace` skips the check, because the user wants them overwritten.
+   * Starts to watch the mirrored range, and checks whether other clients wrote to it while the mirror was not running. Without this check,
+   * a resync would overwrite their writes unnoticed. `replace` skips the check, because the user wants those writes to be overwritten.
    * @throws The same errors as the method `judge`.
    */
   async begin(head: number, { replace }: { replace: boolean }): Promise<'equal' | 'changed'> {
@@ -87,7 +87,7 @@ export class RangeGuard implements Disposable {
     const head = await this.#target.load();
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
     if (checkpoint === undefined && before > 0) throw checkpointGone();
-    // If the target has a checkpoint that this process has already replaced, the target was restored from a backup.
+    // Detect a target that was restored from a backup. Such a target has an old checkpoint, which this process has already replaced.
     const isKnown = checkpointRevision === before || (isOwn && checkpointRevision > before);
     if (checkpoint === undefined || isKnown) return 'equal';
     this.#isTakenOver = true;
@@ -123,14 +123,15 @@ export class RangeGuard implements Disposable {
    */
   async judgeUpTo(revision: number, { isPatient = false, isDue = false } = {}): Promise<'equal' | 'changed'> {
     const { foreignWrites, logger, metrics } = this.#options;
-    // Skip the check while the range is being overwritten by `--replace`, a repair or a copy. After an interrupted copy, it is unknown
-    // which of the mirror's transactions succeeded. The next copy starts a new watch.
+    // Skip the check while the range is being overwritten by `--replace`, a repair or a copy. After an interrupted copy, the mirror cannot
+    // tell its own writes from those of other clients, because it does not know which of its transactions succeeded. The next copy starts a
+    // new watch.
     if (this.#isReplacing || isRepairOrdered(this.#target) || this.#target.checkpoint?.copying === true) return 'equal';
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];
     if (found.length === 0) return 'equal';
-    // Ignore deletions if leases have expired, because etcd then deletes keys itself. A resync that is already due may also have been
-    // caused by expired leases.
+    // Ignore deletions if leases have expired, because etcd itself deletes the keys of an expired lease. Also ignore them if a resync is
+    // already due, because expired leases may be the reason for that resync.
     const hasLost = isDue || (await this.#options.hasLostLeases());
     const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
     if (first === undefined) return 'changed';

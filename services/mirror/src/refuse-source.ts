@@ -9,7 +9,7 @@ import {
   type SourceState,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-/** Number of the target's keys that are looked up at the source. */
+/** How many of the target's keys are looked up at the source, to detect whether both are the same cluster. */
 const COMPARED_KEYS = 100;
 
 export interface CopiedOnto {

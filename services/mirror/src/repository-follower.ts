@@ -100,9 +100,9 @@ export class RepositoryFollower {
   }
 
   /**
-   * Brings the target to a state of the source. It replays the changes if the deltas allow that, and otherwise writes the difference.
-   * @param options With `mayEndEarlier`, it stops where the deltas end. A full snapshot can be newer than the last delta, and the event
-   * stream then has the changes in between.
+   * Brings the target to a state of the source. It replays the changes if the deltas have them, and otherwise writes the keys that differ.
+   * @param options With `mayEndEarlier`, the replay may stop at the end of the deltas, before it reaches the requested state. That state
+   * can be a full snapshot that is newer than the last delta. The event stream then provides the remaining changes.
    */
   async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
     const { repository } = this.#options;
@@ -129,8 +129,9 @@ export class RepositoryFollower {
   }
 
   /**
-   * Prepares for a switch to a new timeline (the source's history after a restore). It replays the old timeline until all changes that the
-   * user asked to skip are passed. The new timeline may contain those changes too, and copying from it could not leave them out.
+   * Prepares for the switch to a new timeline, which is the source's history after a restore. The new timeline may contain changes that the
+   * user asked to skip, and a copy from it could not leave them out. This method therefore first replays the old timeline until the mirror
+   * has passed all of those changes.
    */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
     const { checkpoint, orders } = this.#target;
@@ -154,8 +155,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Returns the source state to compare the target with, in order to find the changes that the user had the mirror skip. Returns undefined
-   * for a repair or a rollback to an earlier state, because both make the target exactly equal to the source.
+   * Returns a source state whose differences from the target show which changes the mirror has skipped at the user's request. Returns
+   * undefined for a repair, and for a rollback to an earlier state, because both make the target exactly equal to the source.
    */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;

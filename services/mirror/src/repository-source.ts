@@ -25,7 +25,7 @@ export interface RepositorySourceOptions {
   onProgress?: ((phase: string, done: number, total: number) => void) | undefined;
 }
 
-/** A restorable state, and its cluster. */
+/** A state of the source that can be restored from its backups, together with the cluster that it belongs to. */
 export interface SourcePoint {
   plan: RestorePlan;
   inventory: Inventory;
@@ -44,8 +44,8 @@ export interface ReplayOptions {
   to: number;
   mapping: KeyMapping;
   /**
-   * The mirror's target. If a replayed change contains the target's own checkpoint, the backups belong to the target itself, and the replay
-   * is rejected.
+   * The mirror's target. It is used to detect that source and target are the same cluster: the backups then contain the checkpoint that the
+   * mirror wrote to the target. The replay is rejected in that case.
    */
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
   signal: AbortSignal;
@@ -76,7 +76,7 @@ export class RepositorySource {
     return { clusterId, timeline, revision, observedMs, open: (signal) => this.open(point, signal) };
   }
 
-  /** Opens the state. The caller closes it. */
+  /** Opens a backed-up state of the source for reading. The caller closes it. */
   async open({ plan, inventory }: SourcePoint, signal: AbortSignal): Promise<Moment> {
     const { store, identities, cache, onProgress } = this.#options;
     const restoreTo = { kind: 'revision' as const, revision: plan.revision, timeline: plan.timeline };

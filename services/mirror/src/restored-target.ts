@@ -22,7 +22,8 @@ export function keysForMirror(
   { clusterId, leases }: RestoredStore,
 ): { key: Uint8Array; value: Uint8Array }[] {
   const { revision, timeline, full } = plan;
-  // Empty prefixes mirror all keys under their own names. `givesSigns` says that a running mirror keeps a heartbeat key.
+  // The empty prefixes mean that all keys are mirrored, and that none is renamed. `givesSigns` means that the mirror keeps a heartbeat key
+  // while it runs.
   const checkpoint = encodeRecord({
     version: 1,
     source: { cluster, clusterId: full.manifest.clusterId, timeline },

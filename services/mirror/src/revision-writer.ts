@@ -33,8 +33,8 @@ export interface RevisionWriterOptions {
 
 /**
  * Applies revisions of the source to the target, in order, one transaction after the other. Each transaction also advances the mirror's
- * checkpoint, whose `part` says how much of a split revision is written. The outcome `changed` means that another process changed the
- * checkpoint or the user's commands, so the caller must reload them.
+ * checkpoint. If a revision needs several transactions, the checkpoint's field `part` says how much of it is written. The outcome `changed`
+ * means that another process changed the checkpoint or the user's commands, so the caller must reload them.
  */
 export class RevisionWriter {
   readonly #options: RevisionWriterOptions;
@@ -52,7 +52,7 @@ export class RevisionWriter {
     return this.#bytes > QUEUE_BYTES_MAX;
   }
 
-  /** The last revision that is completely at the target. */
+  /** The newest source revision whose changes have all been written to the target. */
   get position(): number {
     return this.#options.target.checkpoint!.revision;
   }
@@ -106,8 +106,9 @@ export class RevisionWriter {
       return 'idle';
     }
     if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
-    // If a lease has expired, request a resync by setting `mustCompare` in the checkpoint. Until then, only the lease's record shows that
-    // keys are missing, and that record is overwritten the next time the lease is used.
+    // If a lease has expired, etcd has deleted its keys, so request a resync by setting `mustCompare` in the checkpoint. Do that before
+    // writing. The stored record of the lease is the only other sign that keys are missing, and the next use of the lease overwrites that
+    // record.
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }

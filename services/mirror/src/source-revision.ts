@@ -28,7 +28,7 @@ export interface SourceRevision {
 const SUB_OFFSET = 13;
 const REVISION_KEY_BYTES = 17;
 
-/** Groups rows by revision. A revision can begin in one block and end in the next. */
+/** Groups rows (versions of keys) by revision. The rows arrive in blocks, and a revision can begin in one block and end in the next. */
 export class RevisionReader {
   readonly #mapping: KeyMapping;
   readonly #target: Pick<MirrorTarget, 'isOwnCheckpoint'> | undefined;
@@ -75,7 +75,8 @@ export class RevisionReader {
     const pair = scanKeyValue(
       block.data.subarray(start + REVISION_KEY_BYTES + (isDeletion ? 1 : 0), block.offsets[row + 1]),
     );
-    // The check also covers mirrored keys, because the checkpoint key is no longer a reserved key once it is copied below another prefix.
+    // Check every key, including the mirrored keys. Otherwise the checkpoint key could be copied below another prefix, where it would no
+    // longer be recognised as one of the mirror's reserved keys.
     if (this.#target !== undefined && isReserved(pair.key) && this.#target.isOwnCheckpoint(pair.key, pair.value)) {
       throw selfMirrorError(this.#mapping);
     }

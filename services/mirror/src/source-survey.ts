@@ -17,7 +17,10 @@ const OTHER_KEYS_MAX = 1_000;
 export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
-  /** Whether values are still checked against `BOUND_TO_KEY`. The check ends after the first warning. */
+  /**
+   * Whether values are still being checked for a kind of encryption that ties them to their etcd key (`BOUND_TO_KEY`). The check ends after
+   * the first warning.
+   */
   #searchesForBound: boolean;
 
   constructor(mapping: KeyMapping, logger: Logger) {
@@ -27,8 +30,8 @@ export class SourceSurvey {
   }
 
   /**
-   * Checks the keys of the source before the first copy writes anything.
-   * @throws EtcdOpsError USAGE if the prefix is a pattern.
+   * Checks the keys of the source before the initial copy writes anything.
+   * @throws EtcdOpsError USAGE if the user gave a wildcard pattern instead of a literal prefix.
    */
   async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
     const { prefix } = this.#mapping;

@@ -51,7 +51,7 @@ export interface StateCopierOptions {
   beforeBegin: (state: ReadableState) => Promise<void>;
   /** Called before each transaction. */
   onPlanned?: ((differences: readonly Difference[]) => void) | undefined;
-  /** Called once the copy has begun, after which no pending transaction of an earlier mirror process can succeed. */
+  /** Called once the copy has begun. From then on, a transaction that an earlier mirror process still has in flight cannot succeed. */
   onBegun: () => void;
 }
 
@@ -119,8 +119,8 @@ export class StateCopier {
   }
 
   /**
-   * Refuses a source whose cluster id has changed without a restore starting a new timeline (backup history). Such a change means that the
-   * repository now holds another cluster.
+   * Refuses a source whose cluster id has changed within one backup history (timeline). A restore may change the cluster id, but it also
+   * begins a new timeline. A change without a new timeline therefore means that the repository holds the backups of a different cluster.
    */
   #refuseOtherCluster({ timeline, clusterId }: SourceState): void {
     const source = this.#options.target.checkpoint?.source;
@@ -161,7 +161,10 @@ export class StateCopier {
     if ((await leases.moveRegranted(target)) === 'changed') throw new OrdersChanged();
   }
 
-  /** Whether the checkpoint key can be read at the running source, which reveals for certain whether source and target are one cluster. */
+  /**
+   * Returns whether the mirror can read its checkpoint key from the running source. That read shows for certain whether source and target
+   * are the same cluster.
+   */
   async #canProbeSource({ isLive }: SourceState, opened: ReadableState): Promise<boolean> {
     if (isLive !== true) return false;
     const key = checkpointKey(this.#options.name);
@@ -194,7 +197,7 @@ export class StateCopier {
     const sentMs = performance.now();
     pace.sending();
     const { outcome, revision } = await target.write(writes);
-    // The revisions of the mirror's own lease records are subtracted, so that they do not count as other clients' writes.
+    // Subtract the revisions that the mirror created by storing its lease records, so that they do not count as writes by other clients.
     const pauseMs = pace.answered(revision - leases.grants, performance.now() - sentMs);
     if (pauseMs > 0) await systemClock.sleep(pauseMs, signal);
     if (outcome === 'done') return;

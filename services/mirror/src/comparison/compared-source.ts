@@ -7,7 +7,10 @@ const KEYS_AT_ONCE = 50_000;
 
 export type ComparedState = Pick<Moment, 'range' | 'versions'> & AsyncDisposable;
 
-/** Provides the source's side of a mirror's comparison, from backups or from the running cluster. */
+/**
+ * Reads the source cluster's keys when a mirror compares its source with its target. The keys come from backups or from the running
+ * cluster.
+ */
 export interface ComparedSource {
   /** Finds a state of the source, and returns the argument for `open`. Returns undefined if that state no longer exists. */
   find(

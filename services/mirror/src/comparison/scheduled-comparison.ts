@@ -70,8 +70,8 @@ interface MatchingRevisions {
 type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
 
 /**
- * Periodically compares source and target while the mirror runs. It hashes the source's key ranges at one revision. It then reads the
- * target, throttled, at the revision that should have the same contents. It writes nothing except the result of the comparison.
+ * Periodically compares source and target while the mirror runs. It first hashes the source's key ranges at one revision. It then reads the
+ * target at the corresponding target revision, and throttles these reads. It writes nothing except the result of the comparison.
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
@@ -165,7 +165,7 @@ export class ScheduledComparison {
     }
   }
 
-  /** Warns once that the comparison must wait, because the source has compacted the revision of the checkpoint. */
+  /** Warns once that the comparison must wait, because the source has already compacted the last revision that the mirror applied. */
   #warnOfWait(revision: number): undefined {
     if (this.#hasWarnedOfWait) return;
     this.#hasWarnedOfWait = true;
@@ -176,8 +176,8 @@ export class ScheduledComparison {
   }
 
   /**
-   * Compares the keys, starting at `from`. Returns `end` if all keys were compared. It may stop early, for example if the target compacts
-   * the revision during the read. It then returns the key at which to continue.
+   * Compares the keys, starting at `from`, and returns `end` if all keys were compared. The comparison may stop early, for example if the
+   * target compacts the revision during the read. In that case, the method returns the key at which to continue.
    */
   async #compareFrom(
     from: Buffer | undefined,
@@ -189,7 +189,7 @@ export class ScheduledComparison {
     /** The first key that this call does not compare. The comparison continues from this key at a later revision. */
     let rest: Buffer | undefined;
     const hashes = await (async () => {
-      // Close the source's state before the slow read of the target, because an opened backup can use gigabytes of disk space.
+      // Close the opened source data before the slow read of the target begins, because an opened backup can use gigabytes of disk space.
       await using moment = await open();
       const digests = this.#digestsOfSource(moment, { from, end: undefined }, pair);
       return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (rest = next)));
