@@ -19,8 +19,8 @@
 // - Before Swap, the old etcd is started again if the task fails or is deleted. From Swap on, the restore is always completed.
 // - Members never start with different data.
 //
-// With `OrderedReady`, Kubernetes would wait for a member that cannot become ready without a quorum. So restore/member-pods.ts deletes and
-// creates the pods itself.
+// With the pod management policy `OrderedReady`, Kubernetes starts the next pod only when the previous pod is ready. An etcd member cannot
+// become ready without a quorum, so restore/member-pods.ts deletes and creates the pods itself.
 export { backupStatus } from './backups/backup-status.ts';
 export { resourceDefinitions } from './resources/definitions.ts';
 export { runOperator } from './service.ts';

@@ -8,7 +8,7 @@ import type { EtcdStore } from './resources/etcd-store.ts';
 import type { EtcdTask } from './resources/etcd-task.ts';
 import type { OperatorSettings } from './settings.ts';
 
-/** The state that the control loops of the leader share. */
+/** The state that the operator's control loops share. The loops run only on the replica that is the elected leader. */
 export interface Operator {
   api: KubernetesApi;
   context: ServiceContext;

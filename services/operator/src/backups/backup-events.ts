@@ -8,8 +8,8 @@ const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 
 
 /**
  * Returns the Kubernetes Events for a status update of an EtcdBackup. There is one Event for each change of the conditions Ready and
- * Proven, and a warning for each new problem. A newly elected leader has no list of the problems that were already reported, so it looks
- * for them in the text of the previous status.
+ * Proven, and a warning for each new problem. An operator replica that has just become the leader does not know which problems were already
+ * reported. It finds them in the text of the previous status.
  */
 export function backupEvents(
   {

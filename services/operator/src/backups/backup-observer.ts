@@ -35,8 +35,8 @@ const SILENCE_MS_MAX = 30_000;
  */
 const LIST_AGE_MS_MAX = 10 * 60_000;
 /**
- * The time between two listings of a store, which limits the whole fleet to four listings a second. Within that limit, a repository whose
- * restorable range is growing is listed for each status update.
+ * The time between two listings of a backup store, so that the operator makes at most four listings a second for all clusters together. As
+ * far as this limit allows, a repository whose restorable range is growing is listed again for each status update.
  */
 const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
@@ -83,7 +83,10 @@ export class BackupObserver {
     this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
   }
 
-  /** Returns the cluster of an EtcdBackup if its current spec is in effect and the restorers have loaded it. */
+  /**
+   * Returns the cluster spec of an EtcdBackup. Returns undefined until the current spec is in effect and the restorer service has loaded
+   * it.
+   */
   servedCluster(backup: EtcdBackup): ClusterSpec | undefined {
     const name = clusterOfBackup(backup.metadata);
     const isServed = this.#registrar.acceptanceOf(backup)?.reason === 'Registered' && this.#observed.has(name);
@@ -207,7 +210,7 @@ export class BackupObserver {
     const status = backupStatus(backup, facts, nowMs);
     const { observedAt = '', ...before } = backup.status ?? {};
     const isRecent = nowMs - Date.parse(observedAt) < Math.max(CONFIRM_MS_MIN, this.#observed.size * CONFIRM_MS_EACH);
-    // A newly elected leader may still be waiting for its first listing of the backup store.
+    // An operator replica that has just become the leader may still be waiting for its first listing of the backup store.
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
     return isListAwaited || (isRecent && isDeepStrictEqual(status, before))
       ? undefined
@@ -260,8 +263,8 @@ export class BackupObserver {
 
 /** Summarises the parts of a status that `kubectl wait` can wait for. */
 function outline(status: BackupStatus | undefined): string {
-  // The condition Healthy is included only when it is False. Otherwise each change from Unknown to True after a start would cause an urgent
-  // write.
+  // Include the condition Healthy only when it is False. A change of this summary causes an urgent status write, and Healthy changes from
+  // Unknown to True after every start.
   const conditions = (status?.conditions ?? [])
     .filter((one) => one.type !== 'Healthy' || one.status === 'False')
     .map((one) => `${one.type} ${one.status} ${one.reason}`);

@@ -39,7 +39,7 @@ export interface Acceptance extends Finding {
   sinceMs: number;
   /** When this replica changed the cluster's spec; absent if it did not. */
   changedAtMs?: number | undefined;
-  /** The location of the object store in the accepted spec. */
+  /** The location of the object store in the cluster spec that the operator has accepted. */
   store?: string | undefined;
 }
 
@@ -127,7 +127,7 @@ export class BackupRegistrar {
       return resyncMs;
     } catch (error) {
       if (!(error instanceof ConditionError)) {
-        // A temporary failure does not change the condition of a spec that is already registered.
+        // If the spec is already registered in NATS, a temporary failure does not change the EtcdBackup's condition.
         if (this.acceptanceOf(backup)?.status !== 'True') {
           this.#recordAcceptance(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
         }
@@ -211,7 +211,8 @@ export class BackupRegistrar {
     }
     const isChanged = !isDeepStrictEqual(stored?.value, spec);
     if (isChanged) {
-      // Create the permissions and the event stream before any service can see the new spec. Remove the old permissions only afterwards.
+      // Create the NATS permissions and the event stream for the new spec before any service can see that spec. Remove the permissions for
+      // the old spec only after the new spec is registered.
       const coming = `${name} next`;
       try {
         await this.#grants.set(coming, spec);

@@ -63,8 +63,9 @@ function proofOf(line: ClusterReport | undefined): Finding {
 }
 
 /**
- * Takes the restorable range from a listing of the repository. The most recently uploaded revision is not used, because it may follow a gap
- * in the backups. Revisions after a gap become restorable only with a new full snapshot, which may not have been reported yet.
+ * Returns the range of restorable revisions, from a listing of the repository. The most recently uploaded revision cannot serve as the end
+ * of the range, because it may follow a gap in the backups. Revisions after a gap become restorable only with a new full snapshot, and the
+ * services may not have reported that snapshot yet.
  */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;

@@ -104,7 +104,7 @@ export async function resolveTls(declaration: DeclaredSecrets): Promise<object |
   const keys = secretName === undefined ? [] : await readSecretKeys(secretName, declaration);
   const defaultReference = (key: string, isThere = keys.includes(key)) =>
     isThere && secretName !== undefined ? { secretName, key } : undefined;
-  // A certificate without its key, or a key without its certificate, is reported as a missing key of the Secret.
+  // If the Secret has only one of `tls.crt` and `tls.key`, the other entry is reported as missing.
   const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
   if (secretName !== undefined && !hasPair && !keys.includes('ca.crt')) {
     throw new ConditionError(

@@ -4,7 +4,7 @@ import { isSameRetention, parseRecordedSpec } from '@etcd-ops/service-kit';
 import { RECOMMENDED } from '@etcd-ops/texts/parse';
 
 interface Known {
-  /** The spec that the services have now. */
+  /** The cluster spec that is currently registered in NATS. */
   registered: ClusterSpec | undefined;
   openStore: () => Promise<ObjectStore>;
   signal: AbortSignal;

@@ -18,8 +18,8 @@ const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
 const COMPLETED_LABELS_MAX = 4;
 
 /**
- * Resolves and checks the endpoints of an EtcdBackup. The check is needed because the services run in another namespace. From there, they
- * can connect to hosts that the author of the EtcdBackup is not allowed to access.
+ * Resolves and checks the etcd endpoints of an EtcdBackup. The check is needed because the etcd-ops services run in a different namespace
+ * than the EtcdBackup. They can therefore connect to hosts that the author of the EtcdBackup is not allowed to access.
  * @throws ConditionError
  */
 export async function resolveEndpoints(

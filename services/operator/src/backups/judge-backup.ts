@@ -18,9 +18,9 @@ import { explains, type Repair } from './running-repair.ts';
 export interface BackupFacts {
   /** The condition Accepted, which says whether the services run with the resource's spec. */
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
-  /** The cluster's status report. It is absent if the restorers do not know the cluster, or do not answer. */
+  /** The cluster's status report from the restorer service. It is absent if that service does not know the cluster, or does not respond. */
   line?: ClusterReport | undefined;
-  /** Why the restorers do not respond. */
+  /** The reason why the restorer service does not respond. */
   fleetProblem?: string | undefined;
   /** The newest range of restorable revisions in the store. `isCurrent` is true if no full snapshot was stored since the listing. */
   listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
@@ -82,8 +82,8 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
   const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
   const { state } = clusterState(all, line, nowMs);
-  // Detect a new backup whose first full snapshot is unfinished. The uploader records its position shortly before that snapshot is
-  // complete.
+  // Detect a new EtcdBackup whose first full snapshot is unfinished. The uploader service already records an uploaded revision shortly
+  // before that snapshot is complete.
   const isNew =
     line.last['full'] === undefined &&
     listed?.range === undefined &&
@@ -138,8 +138,10 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
 }
 
 /**
- * Derives the condition Ready from the cluster's state, and then from two health checks of the repository. The check `chain` passes if the
- * store has a full snapshot and unbroken deltas after it. The check `history` passes if the backups end near this etcd's current revision.
+ * Derives the condition Ready from the cluster's state, and then from two health checks of the repository:
+ * - `chain` passes if the store has a full snapshot, and the deltas after it have no gap.
+ * - `history` passes if the backups end near this etcd's current revision.
+ *
  * A problem `obscures` a check if it prevents the check from being evaluated.
  */
 function verdictOf(
@@ -194,8 +196,8 @@ function missingEvidence(
       message: 'The store contains no full snapshot for this EtcdBackup.',
     };
   }
-  // A new backup history (timeline) may have been caused by a data loss. That is known only after the new timeline has been read from the
-  // store.
+  // A new backup history (timeline) may have begun because etcd lost data. Whether data was lost is known only after the new timeline has
+  // been read from the store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread
     ? starting(
@@ -231,8 +233,9 @@ function reasonOf(id: string): string {
 }
 
 /**
- * Returns a key for a problem. The key changes whenever the problem's alert would be sent again. In the problem's rule, `per` names the
- * field that distinguishes two problems of one kind. `extent` names the field that shows how far a problem has spread, such as `members`.
+ * Returns a key that identifies a problem. The key changes whenever a new alert would be sent for the problem. Each kind of problem has a
+ * rule that names two of the problem's fields. The field named by `per` distinguishes two problems of the same kind. The field named by
+ * `extent`, such as `members`, shows how far the problem has spread.
  */
 function keyOf(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);

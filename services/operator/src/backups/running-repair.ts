@@ -17,8 +17,8 @@ export interface Repair {
 }
 
 /**
- * Returns whether a problem is an expected side effect of the task. It is not if it concerns a member that the task did not stop, or if it
- * began after the task ended.
+ * Returns whether a problem is an expected side effect of the task. A problem is unexpected if it concerns a member that the task did not
+ * stop, or if it began after the task ended.
  */
 export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
   if (Date.parse(problem.since ?? '') > endedMs) {
@@ -34,8 +34,8 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
 }
 
 /**
- * Finds a task that has stopped members of an EtcdBackup's etcd, and is still running or has just finished. The task may also be restoring
- * this etcd from another cluster's backups.
+ * Finds a task that has stopped members of an EtcdBackup's etcd, and is still running or has just finished. This includes a task that
+ * restores this etcd from another cluster's backups.
  */
 export function findRepair(
   tasks: readonly EtcdTask[],

@@ -10,7 +10,7 @@ interface AccessMetadata {
   ownerReferences?: object[];
 }
 
-/** A Role to read some Secrets, and its binding to service accounts of the services. */
+/** A Kubernetes Role that allows reading some Secrets, and the RoleBinding that gives this Role to the service accounts of etcd-ops. */
 export class SecretAccess {
   readonly #operator: Pick<Operator, 'api' | 'settings'>;
   readonly #metadata: AccessMetadata;

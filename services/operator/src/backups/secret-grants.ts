@@ -26,11 +26,14 @@ interface RoleOrBinding {
 
 /** The Secrets in one namespace that are needed for one purpose, such as connecting to etcd. */
 interface Grant {
-  /** The names of the Secrets that each holder, such as a cluster, needs. */
+  /** The names of the needed Secrets, by the cluster or other holder that needs them. */
   needs: Map<string, string[]>;
   /** The Role's Secret names, joined by commas. It is undefined if there is no Role, and empty if the Role must be written again. */
   secrets?: string | undefined;
-  /** The RoleBinding's service accounts, in the same form as `secrets`. */
+  /**
+   * The RoleBinding's service accounts, joined by commas. It is undefined if there is no RoleBinding, and empty if the RoleBinding must be
+   * written again.
+   */
   accounts?: string | undefined;
   writing: Promise<void>;
 }
@@ -133,15 +136,16 @@ export class SecretGrants {
   }
 
   /**
-   * Returns whether an object has the expected owner reference. Objects that earlier versions created have no owner reference, and are
-   * written again.
+   * Returns whether a Role or RoleBinding has the expected owner reference. Earlier versions of etcd-ops set no owner reference, so their
+   * objects are written again.
    */
   #isOwned({ metadata: { ownerReferences = [] } }: RoleOrBinding): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 
   /**
-   * Updates the Role and RoleBinding for one namespace and use. The writes run one at a time, and each writes the newest list of Secrets.
+   * Updates the Role and RoleBinding for one namespace and one purpose, such as connecting to etcd. The updates run one at a time, and each
+   * update writes the newest list of Secrets.
    */
   #write(place: string): Promise<void> {
     const grant = this.#grantAt(place);
@@ -177,7 +181,10 @@ export class SecretGrants {
   }
 }
 
-/** Ignores a 403 response. A watched namespace may have been deleted, and an installation without the chart has no owning ClusterRole. */
+/**
+ * Ignores a 403 response, which is expected in two cases. A watched namespace may have been deleted. Or etcd-ops was installed without the
+ * Helm chart, and so without the ClusterRole that owns the Roles.
+ */
 function unlessForbidden(error: unknown): undefined {
   if (isKubernetesError(error, 403)) return undefined;
   throw error;

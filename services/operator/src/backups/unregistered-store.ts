@@ -2,8 +2,8 @@ import type { ObjectStore, StoreSpec } from '@etcd-ops/core';
 import { withLocalCredentials, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * An option that keeps the local copies of a Secret's files for an hour. The copies are normally deleted when no registered cluster refers
- * to the Secret, even if they are still in use.
+ * An option for reading a Secret that no registered cluster refers to. It keeps the local copies of the Secret's files for an hour. Without
+ * it, the copies of such a Secret are deleted even if they are still in use.
  */
 export const UNREGISTERED_SECRET = { keepMs: 3_600_000 };
 

@@ -53,7 +53,8 @@ const MOMENT_FIELDS: Readonly<Record<string, string>> = {
 const SET_TLS = 'Set etcd.tls with the CA of etcd, and remove http:// from etcd.endpoints.';
 
 /**
- * Renders the options in a message as fields of the custom resources. An option without a field is rendered as a flag.
+ * Returns a renderer that writes the options in a message as fields of the custom resources. An option that has no corresponding field is
+ * written as a CLI flag.
  * @param moment The field of a task that holds its point in time, such as `restore.to`.
  */
 export function resourceSurface(moment?: string): Surface {

@@ -69,7 +69,7 @@ export class Leadership {
     const renew = async (): Promise<void> => {
       const askedMs = performance.now();
       const outcome = await this.#claim();
-      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The timer stands still while the machine is suspended.
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The monotonic clock stops while the machine is suspended.
       const hasLapsed = outcome === 'unknown' && clock.now() - heldAtMs > seconds * 1000;
       if (outcome === 'taken' || hasLapsed) term.abort();
       if (outcome !== 'held') return;

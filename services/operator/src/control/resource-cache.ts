@@ -96,7 +96,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
   }
 }
 
-/** The reverse of `keyOf`. */
+/** Splits a key from `keyOf` into the resource's namespace and name. */
 export function splitResourceKey(key: string): Pick<Metadata, 'namespace' | 'name'> {
   const [namespace = '', name = ''] = key.split('/');
   return { namespace, name };

@@ -33,9 +33,9 @@ export class StatusWriter {
   }
 
   /**
-   * Queues a status update. `statusNow` is called just before the write, and returns undefined if the update is no longer needed. A
-   * resource that is already queued keeps its position. A failed write is not retried here. Instead, the caller notices that the status is
-   * outdated, and queues another update.
+   * Queues a status update. `statusNow` is called just before the write, and returns undefined if the update is no longer needed. If the
+   * resource is already queued, it keeps its position in the queue. A failed write is not retried here. Instead, the caller notices that
+   * the status is outdated, and queues another update.
    */
   offer<Status>(
     kind: Kind,

@@ -15,8 +15,8 @@ export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
 }
 
 /**
- * Processes keys in the order in which they were added. A key is queued only once, however often it is added, and is never processed
- * concurrently.
+ * Processes keys in the order in which they were added. A key is queued only once, however often it is added. The same key is never
+ * processed twice at the same time.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;

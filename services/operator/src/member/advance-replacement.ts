@@ -148,7 +148,8 @@ async function add(run: TaskRun): Promise<number> {
   }
   await applyRecovery(run, recovery);
   const { cluster, listed } = await observeMember(run, member);
-  // Continue only with a newly added member. A member id that has already voted must never start with an empty raft log.
+  // Continue only if the member is newly added and has never started. etcd must never start with an empty raft log under a member id that
+  // has already voted.
   if (listed?.state !== 'unstarted') {
     throw new TaskWaits('The member list of etcd does not show the new member.');
   }
@@ -203,7 +204,8 @@ async function check(run: TaskRun): Promise<number | undefined> {
     await applyRecovery(run, recovery);
     return 0;
   } catch (error) {
-    // `recover member` reports NOTHING_TO_DO only for a healthy voting member whose hash matches the majority.
+    // NOTHING_TO_DO means success here. `recover member` reports it only for a healthy voting member whose hash matches that of most
+    // members.
     if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) {
       throw error;
     }

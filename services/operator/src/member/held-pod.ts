@@ -20,8 +20,8 @@ export async function holdPod(run: TaskRun): Promise<boolean> {
   }
   const { finalizers = [], deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
   if (deletionTimestamp !== undefined) {
-    // The kubelet sets the grace period to 0 when the containers have ended. A finalizer cannot be added to a pod that is already deleted,
-    // so in that case it is added to the recreated pod.
+    // The kubelet sets the grace period to 0 when the containers have ended. If the pod was deleted before it got the finalizer, Kubernetes
+    // refuses to add one. The finalizer is then added to the recreated pod.
     return finalizers.includes(HOLD) && deletionGracePeriodSeconds === 0;
   }
   if (!finalizers.includes(HOLD)) {

@@ -12,7 +12,10 @@ import type { TaskRun } from '../tasks/task-run.ts';
 /** How long one reconciliation waits for a learner to catch up. The next reconciliation continues to wait. */
 const CATCH_UP_MS = 30_000;
 
-/** Interrupts `recover member` at the step where the member must be started. A later call resumes from etcd's member list. */
+/**
+ * The error that interrupts `recover member` at the step where the member must be started. A later call reads etcd's member list to find
+ * out where to resume.
+ */
 class StartNeeded extends Error {}
 
 /** Reads the state of the cluster without requesting hashes, and finds the member by its peer URL. */
@@ -24,7 +27,8 @@ export async function observeMember(run: TaskRun, { peerUrls }: PlannedMember) {
 
 /**
  * Plans what `recover member` would do now.
- * @param isDown Whether the pod's status shows that its etcd is down. It is used only if the other members do not report otherwise.
+ * @param isDown Whether the pod's status shows that its etcd is down. If the other members report the opposite, their report takes
+ * precedence.
  */
 export async function planRecovery(
   run: TaskRun,

@@ -59,7 +59,8 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const recovery = await planRecovery(run, member, { isDown: isReady !== true, asVoter });
   await requireClaims(run, member);
   const trouble = await new MemberPods(operator.api, set, [member]).trouble();
-  // The leader sends its whole database file, including free pages, and any of the other members may be the leader by then.
+  // The new member receives the leader's whole database file, including free pages. Consider the sizes of all other members, because any of
+  // them may be the leader by then.
   const sizes = others.flatMap(({ status }) => status?.dbBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
   const database = databaseBytes === undefined ? undefined : { bytes: databaseBytes };
@@ -93,8 +94,8 @@ export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
 }
 
 /**
- * Returns whether the approved plan includes every other member that the recovery would remove. A plan made by version 0.6, or stored under
- * its CRDs, lists those members only in the text lines of `changes`.
+ * Returns whether the approved plan lists every additional member that the recovery would remove. If version 0.6 made the plan, or if the
+ * CRDs are those of 0.6, the plan names those members only in the text lines of `changes`.
  */
 export function approvesRemovals({ alsoRemoved, changes = [] }: TaskPlan, recovery: MemberRecoveryPlan): boolean {
   return alsoRemoved === undefined

@@ -12,8 +12,8 @@ import { describeObstacle, planRemoval } from './plan-removal.ts';
 
 const POLL_MS = 1_000;
 /**
- * Timeouts for the Jobs that remove old data. A restore uses shorter timeouts for its optional Jobs, because waiting prolongs the outage
- * during a restore.
+ * Timeouts for the Jobs that remove old data. They are longer than the timeouts of a restore's optional Jobs. During a restore, any waiting
+ * prolongs the outage of etcd.
  */
 const PATIENCE = { heldUpMs: 120_000, idleMs: 300_000 };
 

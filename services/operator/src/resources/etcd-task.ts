@@ -17,7 +17,10 @@ import {
 } from './fields.ts';
 import { plannedSourceSchema, sourceShape } from './restore-source.ts';
 
-/** The annotation that approves a plan by its id. The approval is not a field of the spec, so that the whole spec can be immutable. */
+/**
+ * The annotation with which a user approves the planned changes of an EtcdTask. Its value is the plan's id. The approval is not a field of
+ * the spec, so that the whole spec can be immutable.
+ */
 export const APPROVAL = `${GROUP}/approve`;
 
 export const TASK_TYPES = [

@@ -122,7 +122,7 @@ export interface Column {
   priority?: 1;
 }
 
-/** The parts from which the CustomResourceDefinition of a kind is generated. */
+/** The parts from which the CustomResourceDefinition of one resource kind, such as EtcdBackup, is generated. */
 export interface Kind {
   kind: string;
   plural: string;

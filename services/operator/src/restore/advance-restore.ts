@@ -117,7 +117,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
   if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The repository in restore.source');
   if (run.task.spec.restore!.keepPassword === true) {
-    // The etcd users that the EtcdBackup specifies may have changed since the restore was planned.
+    // Check the etcd passwords again, because the etcd users that the EtcdBackup specifies may have changed since the restore was planned.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
     const { full } = ofSource ?? (await planMoment(run, { timeline, revision }));
     const { lockout, isRefused } = await checkPasswords(run, full);
@@ -167,7 +167,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const { plan } = run.status;
   await new VolumeJobs(run).removeStep('probe');
   const set = await findStatefulSet(run);
-  // A user may have scaled the StatefulSet to 0 since the plan.
+  // A user may have scaled the StatefulSet to 0 after the restore was planned. In that case, use the planned number of members.
   const size = set?.spec.replicas === 0 ? { replicas: memberCount(run) } : {};
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
   const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
@@ -215,8 +215,8 @@ async function stop(run: TaskRun): Promise<number> {
     await run.showProgress(`Stop: ${pods.length} left`);
     return POLL_MS;
   }
-  // Compute the revision to which the restored data is bumped. It must exceed every revision that clients have seen, so it is known only
-  // after etcd has stopped. It is saved in the status, because all members need the same value.
+  // Compute the revision to which the restored data is bumped. That revision must exceed every revision that clients have seen, so it is
+  // known only after etcd has stopped. The revision is saved in the task's status, because all members need the same value.
   const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
   const last = savesReplacedState(run) ? await pinLastState(run) : undefined;
   return await goTo(run, 'Fill', {
@@ -277,8 +277,8 @@ async function swap(run: TaskRun): Promise<number | undefined> {
     );
   }
   const jobs = new VolumeJobs(run);
-  // Delete the Jobs of the step Fill before creating new Jobs. The namespace's quota may allow only one Job per member, and the step Probe
-  // did not test more than that.
+  // Delete the Jobs of the step Fill before creating new Jobs, because the namespace's quota may allow only one Job per member. The earlier
+  // step Probe has tested only that one Job per member can run.
   await jobs.removeStep('fill');
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
@@ -344,7 +344,8 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const set = await findStatefulSet(run);
   if (set === undefined) return { state: 'waits', why: 'The StatefulSet was deleted.' };
   const pods = podsOf(run, set);
-  // Leave the StatefulSet alone if its size has changed. A user may have scaled it down to put the old data back.
+  // Leave the StatefulSet alone if its size has changed. A user may have scaled it down in order to put the data from before the restore
+  // back.
   if (set.spec.replicas !== members.length) {
     return { state: 'waits', why: `The StatefulSet has ${set.spec.replicas} replicas.` };
   }
@@ -373,7 +374,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
 }
 
 async function undo(run: TaskRun): Promise<number | undefined> {
-  // The bumped revision stays in the status for as long as a volume may contain data with that revision.
+  // Keep the bumped revision in the task's status for as long as a volume may contain restored data with that revision.
   if (run.status.raisedRevision !== undefined) {
     const left = await discardFills(run);
     if (left === undefined) return POLL_MS;
@@ -418,7 +419,7 @@ function describeOldData(run: TaskRun): string {
   return `The old data is ${where} ${asideName(restoreId(run))} in each data directory.`;
 }
 
-/** Says how to get back the state from before the restore. */
+/** Returns the text that tells the user how to get back the state from before the restore. */
 function describeUndo(run: TaskRun): string {
   const { pin: last } = run.status.result ?? {};
   const byPin =
@@ -433,8 +434,8 @@ function memberCount({ status }: TaskRun): number {
 }
 
 /**
- * Pins a revision for this task, so that retention keeps it. Returns undefined if another cluster writes to the repository. The restore
- * then reads the backups without that protection.
+ * Pins a revision for this task, so that retention does not delete its backups. Returns undefined if another cluster writes to the
+ * repository. No pin is created in that case, and the restore reads the backups without protection from retention.
  */
 async function pin(
   run: TaskRun,

@@ -20,13 +20,13 @@ export interface PasswordCheck {
   /** Why the restore would lock out the etcd users that the EtcdBackup names. */
   lockout?: string | undefined;
   /**
-   * True if the task asks to keep a password that cannot be kept, in which case the task is refused. For any other lockout, the user
-   * decides whether to approve the restore, because the Secret can still be changed.
+   * True if the task is refused, because it asks to keep an etcd password that cannot be kept. If the restore would lock out an etcd user
+   * for any other reason, the task is not refused. Its author can still approve it, and then change the password in the Secret.
    */
   isRefused?: boolean;
   /**
-   * True if every etcd user that the EtcdBackup specifies exists in the restored data, but at least one has a different password than its
-   * Secret.
+   * True if every etcd user that the EtcdBackup specifies exists in the restored data, but for at least one of them the restored password
+   * differs from the password in the Secret.
    */
   locksOut?: boolean;
   warnings: string[];
@@ -60,8 +60,8 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // A failed check causes only a warning, because the restore may still succeed. The restore may be able to avoid a damaged full
-    // snapshot, and it needs no disk space in the operator's pod.
+    // If the password check itself fails, only warn, because the restore may still succeed. Unlike the check, the restore may be able to
+    // avoid a damaged full snapshot, and it needs no disk space in the operator's pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
     return {
       kept,
@@ -70,7 +70,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
   }
 }
 
-/** Returns advice for members that are not ready, if their password may be the cause. */
+/** Returns advice for members that are not ready after the restore, if a restored etcd password may be the cause. */
 export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<TaskPlan> = {}): string {
   const remedy = 'the old password in the Secret, or replace this task with one that sets restore.keepPassword: true.';
   if (locksOut === true) return ` The plan found that the restored password differs from the Secret. Put ${remedy}`;

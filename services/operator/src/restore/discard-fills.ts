@@ -6,7 +6,10 @@ import { findStatefulSet } from './plan-restore.ts';
 import { isSettled, restoreId, VolumeJobs } from './volume-jobs.ts';
 import { removalCommand } from './volume-room.ts';
 
-/** How long to wait for the pods of the step Fill to end. A deleted pod ends within 30 seconds, unless its node is gone. */
+/**
+ * How long to wait for the pods that write the restored data (the step Fill) to end. A deleted pod ends within 30 seconds, unless its node
+ * is gone.
+ */
 const FILL_END_MS_MAX = 45_000;
 /** Timeout for removing the restored data. It also limits the retries after errors, for example while an admission webhook is down. */
 const DISCARD_MS_MAX = 180_000;

@@ -7,7 +7,10 @@ import { MemberPods } from './member-pods.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { ownCluster } from './target-access.ts';
 
-/** Whether the old cluster serves again. `unchecked` means that the operator cannot find out, so waiting would not help. */
+/**
+ * Whether the original etcd serves requests again after an aborted restore. `unchecked` means that the operator cannot find out, so waiting
+ * would not help.
+ */
 export interface OldMembers {
   state: 'serve' | 'wait' | 'unchecked';
   why: string;

@@ -4,9 +4,9 @@ const MIB = 2 ** 20;
 const USUAL_MEMORY_BYTES = 1_024 * MIB;
 
 /**
- * Returns the default resources of a Job that restores a database of `databaseBytes`. To drop old revisions, the Job keeps all current keys
- * in memory. That takes less memory than the database size, and less than etcd itself uses. The Job's memory is therefore capped at etcd's
- * own limit, which is also known to satisfy the namespace's LimitRange.
+ * Returns the default resources of a Job that restores a database of `databaseBytes`. The Job keeps all current keys in memory in order to
+ * drop old revisions. That needs less memory than the database size, and less than etcd itself uses. The Job's memory is therefore capped
+ * at the memory limit of the etcd container. The namespace's LimitRange is known to allow that limit.
  */
 export function jobResources(etcd: Pick<Container, 'resources'>, databaseBytes = 0) {
   const bytes = Math.min(databaseBytes, bytesOfQuantity(etcd.resources?.limits?.memory) ?? Infinity);

@@ -4,9 +4,9 @@ import { asSentence, isQuotaUsedUp, lastWarning, whyPodWaits } from './pod-troub
 import { corePath, statefulSetPath, type Pod, type StatefulSet } from './stateful-set.ts';
 
 /**
- * Creates and deletes the pods of a StatefulSet's members, all at once. The StatefulSet controller cannot be relied on for this, because
- * members without a quorum may never become ready. With `OrderedReady`, the controller creates a pod only when all earlier pods are ready.
- * It also deletes an unready pod only if no earlier pod is unready (`processReplica` and `processCondemned` in Kubernetes'
+ * Creates and deletes the pods of a StatefulSet's members, all at once. The StatefulSet controller could get stuck on this, because members
+ * without a quorum may never become ready. With `OrderedReady`, the controller creates a pod only when all pods with lower ordinals are
+ * ready. It deletes an unready pod only under the same condition (`processReplica` and `processCondemned` in Kubernetes'
  * stateful_set_control.go).
  */
 export class MemberPods {
@@ -73,8 +73,8 @@ export class MemberPods {
   }
 
   /**
-   * Scales the StatefulSet. Returns whether the StatefulSet controller has seen the new size. Until it has, the controller would undo any
-   * creation or deletion of pods.
+   * Scales the StatefulSet, and returns whether the StatefulSet controller has seen the new size. Pods must not be created or deleted
+   * before that, because the controller would undo the change.
    */
   async #scale(replicas: number): Promise<boolean> {
     const { metadata, spec, status } = this.#set;
@@ -107,8 +107,8 @@ export function isOrdered({ spec }: StatefulSet): boolean {
 }
 
 /**
- * Returns the same pod that the StatefulSet controller would create, so that the controller keeps it (`newStatefulSetPod` in Kubernetes'
- * stateful_set_utils.go).
+ * Builds a member's pod exactly as the StatefulSet controller would, so that the controller does not replace the pod (`newStatefulSetPod`
+ * in Kubernetes' stateful_set_utils.go).
  */
 function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
   const { labels, annotations, finalizers } = spec.template.metadata ?? {};

@@ -76,7 +76,10 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   };
 }
 
-/** Returns the etcd member that runs in each pod. It skips the checks that matter only if all pods will be stopped. @throws TaskFailure */
+/**
+ * Returns the etcd member that runs in each pod. Unlike `planMembers`, it skips the checks that are needed only before all pods are
+ * stopped. @throws TaskFailure
+ */
 export function runningMembers(
   set: StatefulSet,
   options: VolumeOptions,
@@ -95,7 +98,8 @@ export function runningMembers(
 
 /** Returns the members for a `removeOldData` task, also while the StatefulSet is scaled to 0. @throws TaskFailure */
 export function membersWithVolumes(set: StatefulSet, given: NonNullable<TaskSpec['removeOldData']>): PlannedMember[] {
-  // Always set the property `folders`. Its presence identifies a `removeOldData` task, so that error messages name the right fields.
+  // Always set the property `folders`, even to undefined. Error messages recognise a `removeOldData` task by this property, and then name
+  // the fields of that task.
   const options = { ...given, folders: given.folders };
   const { flags } = podAt(set, etcdContainer(set, options), 0);
   const { replicas = set.spec.replicas === 0 ? initialSize(flags) : set.spec.replicas } = options;

@@ -25,7 +25,7 @@ export async function findStatefulSet({ task, operator }: TaskRun): Promise<Stat
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
 }
 
-/** Returns the StatefulSet of the approved plan. @throws TaskFailure */
+/** Returns the StatefulSet for which the user approved the restore. @throws TaskFailure */
 export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   const set = await findStatefulSet(run);
   if (set === undefined || set.metadata.uid !== run.status.plan?.statefulSetUid) {
@@ -35,8 +35,8 @@ export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
 }
 
 /**
- * Plans a `restore` task from the StatefulSet and the backups. The plan names a fixed revision, so newer backups do not change what is
- * restored after the approval.
+ * Plans a `restore` task from the StatefulSet and the backups. The plan names a fixed revision. Backups that are taken while the plan waits
+ * for the user's approval therefore do not change what is restored.
  */
 export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;

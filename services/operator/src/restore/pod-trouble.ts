@@ -46,8 +46,8 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
 }
 
 /**
- * Returns whether an admission rule has rejected a request permanently. A rejection due to an exhausted quota is temporary, because other
- * pods release their quota when they end.
+ * Returns whether an admission rule has rejected a request permanently. A rejection due to an exhausted resource quota is only temporary,
+ * because quota becomes free when other pods end.
  */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);

@@ -21,8 +21,8 @@ type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
 
 const TLS_SECRET = 'etcd-ops-operator-tls';
 /**
- * The lifetime of the server's certificate, which is the only certificate that Jobs trust. To replace it, delete its Secret and restart the
- * operator.
+ * The lifetime of the TLS certificate of the server from which Jobs read backups. The Jobs trust no other certificate. To replace the
+ * certificate, delete its Secret and restart the operator.
  */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
 /**
@@ -81,8 +81,8 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
 type Admit = (task: { namespace: string; name: string }, token: string) => Promise<Repository | undefined>;
 
 /**
- * Returns a function that checks a Job's token. A token grants access only to the repository that the Job's task restores, and only in the
- * steps Probe and Fill.
+ * Returns a function that checks a Job's token. A token grants access only to the repository that the Job's task restores. It is valid only
+ * while the task is testing its Jobs (the step Probe) or writing the restored data (the step Fill).
  */
 function createTokenCheck(options: ServerOptions): Admit {
   const { api } = options;
@@ -107,8 +107,8 @@ function createTokenCheck(options: ServerOptions): Admit {
 }
 
 /**
- * Returns the repository that a task's Jobs may read. Access to `restore.source` is checked again, because its EtcdStore may have changed
- * since the approval.
+ * Returns the repository that a task's Jobs may read. The permission to read `restore.source` is checked again, because its EtcdStore may
+ * have changed since the user approved the restore.
  */
 async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
   const { backupName: name = '', restore } = task.spec;

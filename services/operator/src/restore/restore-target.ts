@@ -40,7 +40,7 @@ export async function judgeTarget(
   ];
   const byPeers = peers.length === 0 ? undefined : peers.some((host) => own.includes(host));
   if (byAddress === undefined) return byPeers === undefined ? 'Unknown' : byPeers ? 'SameCluster' : 'OtherCluster';
-  // One Service may select the pods of two StatefulSets.
+  // Also compare the members' names, because one Service may select the pods of two StatefulSets.
   const isNamed = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
   return byPeers === false && !isNamed ? 'Unknown' : 'SameCluster';
 }

@@ -40,8 +40,8 @@ export function usesTls(run: TaskRun, target: Target): boolean {
 }
 
 /**
- * Returns the client URLs of the pods. With TLS, a URL must use the host name that the member advertises. A tenant could advertise any
- * host, so the advertised name is used only if it belongs to the pod.
+ * Returns the client URLs of the pods. With TLS, a URL must use the host name that the member advertises. A tenant could make a member
+ * advertise any host, so the advertised name is used only if it is one of the pod's own host names.
  */
 export function podEndpoints(run: TaskRun, target: Target): string[] {
   const { metadata: set, spec } = target.set;

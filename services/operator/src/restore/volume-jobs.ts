@@ -37,8 +37,8 @@ const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, 
 /** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
 const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
 /**
- * How long an urgent task waits for optional Jobs. `heldUpMs` applies to a Job that is known to be blocked. `idleMs` is the upper limit for
- * all Jobs.
+ * The default timeouts for optional Jobs, which are short because a restore or a member replacement is urgent. `heldUpMs` applies to a Job
+ * that is known to be blocked. `idleMs` is the upper limit for all Jobs.
  */
 const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
 /**
@@ -56,8 +56,8 @@ interface Job {
 export type MemberReport = VolumeReport & { member: PlannedMember; node: string | undefined };
 
 /**
- * The pods of the members that need a Job. Each pod maps to the node where its volumes are mounted, or to undefined if they are not
- * mounted.
+ * Maps the pod of each member that needs a Job to the node where that member's volumes are mounted. The value is undefined if the volumes
+ * are not mounted.
  */
 export type JobNodes = ReadonlyMap<string, string | undefined>;
 
@@ -78,7 +78,7 @@ export interface JobsState {
   heldUp?: { why: string; isRefused: boolean };
 }
 
-/** The Secret with which the Jobs of a task read its repository from the operator. */
+/** Returns the name of the Secret that a task's Jobs use to read the backups from the operator. */
 export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
@@ -104,8 +104,8 @@ export function isSettled(run: TaskRun, jobs: JobsState, patience = PATIENCE): b
 }
 
 /**
- * Manages the Jobs that work on etcd's volumes, one for each member and step. The task owns the Jobs. They get no credentials for the
- * store.
+ * Manages the Jobs that work on etcd's volumes. There is one Job for each member and each step of the task. The EtcdTask is the Kubernetes
+ * owner of the Jobs. The Jobs get no credentials for the backup store.
  */
 export class VolumeJobs {
   readonly #run: TaskRun;
@@ -190,7 +190,7 @@ export class VolumeJobs {
     await this.#run.operator.api.delete(this.#accessPath);
   }
 
-  /** Returns whether a pod of that step still runs, as it may for a while after its Job is deleted. */
+  /** Returns whether a pod of the given step is still running. A pod may keep running for a while after its Job is deleted. */
   async isRunning(step: Step): Promise<boolean> {
     const isOfStep = (pod: string) => this.#members.some((_, index) => pod.startsWith(this.#nameOf(step, index)));
     return (await this.#pods()).some(({ metadata, status }) => status?.phase === 'Running' && isOfStep(metadata.name));
@@ -342,8 +342,8 @@ export class VolumeJobs {
 }
 
 /**
- * Returns an affinity that schedules a pod on one node. A ReadWriteOnce volume can be mounted by additional pods only on the node where it
- * is already mounted. Unlike `nodeName`, an affinity does not assign a pod to a lost node.
+ * Returns an affinity that schedules a pod on the given node. This is needed because additional pods can mount a ReadWriteOnce volume only
+ * on the node where it is already mounted. `nodeName` is not used, because it would assign the pod to the node even if the node is lost.
  */
 function affinityTo(node: string): object {
   const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
@@ -410,7 +410,7 @@ class Mounts {
     return mountPath;
   }
 
-  /** Mounts the claim of a directory, and returns the path of that directory in the Job's container. */
+  /** Mounts the PersistentVolumeClaim that contains a directory, and returns the path of that directory in the Job's container. */
   ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumePlace): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
     const mode = this.#access === 'read' && { readOnly: true };

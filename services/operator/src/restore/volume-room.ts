@@ -20,7 +20,8 @@ import { isSettled, VolumeJobs, type JobsState, type MemberReport } from './volu
 const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
 
 /**
- * Returns the parts of a plan that show the required space and the capacity of each volume. `database` is undefined if its size is unknown.
+ * Returns the required disk space and the capacity of each volume, as fields for the task's plan. `database` is undefined if the size of
+ * the new database is unknown.
  */
 export async function planRoom(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
   const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
@@ -167,8 +168,8 @@ async function disksOf(run: TaskRun, reports: readonly MemberReport[], database:
     for (const [index, { place, content }] of directoriesOf(member.data, member.wal).entries()) {
       const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
       if (freeBytes === undefined) continue;
-      // Treat a disk as shared only if it is larger than the claim. The device id is not enough, because volumes with separate quotas may
-      // report the same device.
+      // Assume that several volumes share a disk only if the disk is larger than the PersistentVolumeClaim. Comparing device ids is not
+      // enough, because volumes with separate quotas may report the same device.
       const mayBeShared = totalBytes > ((await capacityOf(run, place.claim)) ?? Infinity);
       const key = mayBeShared ? `${node} ${disk}` : place.claim;
       measured.push({ key, claim: place.claim, content, atMs, freeBytes, releasedBytes });

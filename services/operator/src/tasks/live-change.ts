@@ -12,9 +12,12 @@ import { removeWriterSecret, withWriterSecret } from './writer-secret.ts';
 const LINES_MAX = 50;
 const LINE_LENGTH_MAX = 300;
 
-/** A restorer's response to a request to make a plan or to apply a plan. */
+/** The restorer service's response to a request to plan an undelete or a rollback, or to apply such a plan. */
 export interface LiveAnswer {
-  /** Identifies the plan. The operator sends it back after the approval, so that the restorer applies exactly this plan. */
+  /**
+   * Identifies the planned changes. After the user's approval, the operator sends this value back, so that the restorer service applies
+   * exactly those changes.
+   */
   confirmation: string;
   timeline: number;
   revision: number;
@@ -46,8 +49,8 @@ export interface LiveChange {
 }
 
 /**
- * Reconciles an `undelete` or `rollback` task: makes a plan, waits for the approval, and writes the keys. The restorer writes only the
- * approved plan. If etcd has changed in the meantime, the task shows a new plan.
+ * Reconciles an `undelete` or `rollback` task. It plans the changes, waits for the user's approval, and has the restorer service write the
+ * keys. Only the approved changes are written. If etcd has changed in the meantime, the task shows a new plan instead.
  */
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
@@ -86,7 +89,8 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   const answer = await ask(run, change, undefined);
   const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, failure } = answer;
   if (obstacle !== undefined) return await run.finish('Failed', obstacle);
-  // The restorer service refused to apply the plan. If planning again gave the same plan, etcd has not changed, so report the refusal.
+  // Handle the case that the restorer service refused to apply the plan. If the new plan equals the refused plan, the refusal was not
+  // caused by a change in etcd, so report it.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
@@ -140,8 +144,8 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
 }
 
 /**
- * Finishes the task if the audit trail already has its result. This can happen after the operator has stopped, because the restorer service
- * keeps writing to etcd and then records the outcome.
+ * Finishes the task if the audit trail already has its result. That happens if the operator stopped while the task was running. The
+ * restorer service then continues writing to etcd, and records the outcome in the audit trail.
  */
 async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
   const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));

@@ -3,7 +3,7 @@ import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord, sentWarn
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
-/** Timeout of a plan request. A restorer may search for up to a minute for the revision before a deletion. */
+/** The timeout of a request for a restore plan. The restorer service may need up to a minute to find the revision before a deletion. */
 const PLAN_TIMEOUT_MS = 65_000;
 const FLUSH_MS_MAX = 20_000;
 const PINS_NAMED_MAX = 10;
@@ -34,8 +34,8 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
 }
 
 /**
- * Finds a pin in a list that is already loaded, and otherwise works like `fetchPin`. `owner` names the EtcdBackup or repository in the
- * error message.
+ * Works like `fetchPin`, but searches a list of pins that is already loaded. `owner` names the EtcdBackup or repository in the error
+ * message.
  */
 export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, owner: string): PinRecord {
   const records = pins.map(({ record }) => record);
@@ -50,8 +50,9 @@ export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, 
 }
 
 /**
- * Works like `planMoment`. A data loss starts a new backup history (timeline), and the restorer service then refuses requests that do not
- * specify a timeline. In that case, this function repeats the request with the newest timeline.
+ * Requests a restore plan like `planMoment`, and also handles a data loss in etcd. A data loss starts a new backup history (timeline),
+ * after which the restorer service refuses requests that specify no timeline. This function then repeats the request with the newest
+ * timeline.
  */
 export async function planDespiteLoss(
   run: TaskRun,
@@ -85,7 +86,10 @@ export async function planWantedState<Plan>(
   }
 }
 
-/** Asks the restorers for a restore plan, which resolves a point in time to a timeline and a revision. Nothing is restored. */
+/**
+ * Asks the restorer service for a restore plan, which resolves a point in time to a backup history (timeline) and a revision. Nothing is
+ * restored.
+ */
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {
   const options = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };
   const plan = await callApi(run.operator.context.ops, 'plan', { cluster: run.cluster().name, ...request }, options);

@@ -4,7 +4,10 @@ import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 import { needWarnings, obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
 
-/** Asks the restorer service to plan or apply a `rollback` task. `advanceLiveChange` waits for the user's approval between the two. */
+/**
+ * Asks the restorer service to plan or apply a `rollback` task. Between planning and applying, `advanceLiveChange` waits for the user's
+ * approval.
+ */
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
   async ask(run, context, approved) {
@@ -15,8 +18,8 @@ export const ROLLBACK: LiveChange = {
       ? planRollback(request, context)
       : applyRollback({ request, confirmation: approved }, context));
     const { changes, leftOut, written, undo, confirm = [] } = result;
-    // Some deletions need explicit confirmation. `confirm` lists the word that confirms each such deletion (its `guard`). The user must put
-    // all of these words in `allowDelete`.
+    // Some kinds of deletion need explicit confirmation. Each kind has a confirmation word (its `guard`), and `confirm` lists the words
+    // that this rollback needs. The user must put all of these words in `allowDelete`.
     const unconfirmed = confirm.filter((word) => allowDelete?.includes(word) !== true);
     const guarded = changes
       .filter(({ guard }) => guard !== undefined && unconfirmed.includes(guard))

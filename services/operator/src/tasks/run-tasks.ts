@@ -57,7 +57,10 @@ export async function runTasks(
   observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers' | 'isRefusedWriter'>,
 ): Promise<void> {
   const { api, tasks, backups, context, signal } = operator;
-  /** The tasks that hold a write lock, by key. They are tracked here because the cache shows a new phase only after a delay. */
+  /**
+   * The tasks that hold the write lock on an etcd, by `<namespace>/<name>`. They are tracked here because the informer's cache shows a
+   * task's new phase only after a delay.
+   */
   const writing = new Map<string, EtcdTask>();
   const savedAt = new Map<string, { ms: number }>();
 

@@ -155,14 +155,15 @@ export class TaskRun {
     );
   }
 
-  /** Returns eight hex digits that are the same at each reconciliation, and differ between tasks and purposes. */
+  /** Returns an id of eight hex digits for this task and purpose. The id stays the same in every reconciliation of the task. */
   tag(purpose: string): string {
     return createHash('sha256').update(`${this.#task.metadata.uid} ${purpose}`).digest('hex').slice(0, 8);
   }
 
   /**
-   * Writes a plan to the task's status, where it waits for the user's approval. Every plan gets a new id, even if it equals an earlier
-   * plan. An old approval therefore cannot start the task. Old approvals can remain in a manifest, or on a task whose status was lost.
+   * Writes a plan to the task's status, where it waits for the user's approval. An approval of an earlier plan may still be present, in a
+   * manifest or on a task whose status was lost. To keep that approval from starting the task, every plan gets a new id, even if it equals
+   * an earlier plan.
    */
   async propose(plan: Omit<TaskPlan, 'id'>, why = ''): Promise<undefined> {
     const { namespace, name, uid, resourceVersion } = this.#task.metadata;

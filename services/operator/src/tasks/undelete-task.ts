@@ -17,8 +17,8 @@ import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 
 /**
- * Converts a task's spec into a request to the restorer service. A few fields are named differently in the two, such as `objectName` and
- * `names`.
+ * Converts a task's spec into a request to the restorer service. A few fields are renamed. For example, the spec's `names` becomes the
+ * request's `objectName`.
  */
 export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'from'>): UndeleteRequest {
   const { namespaces, kinds, names, registryPrefix, since, ...fields } = spec;
@@ -75,7 +75,10 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
   ];
 }
 
-/** Asks the restorer service to plan or apply an `undelete` task. `advanceLiveChange` waits for the user's approval between the two. */
+/**
+ * Asks the restorer service to plan or apply an `undelete` task. Between planning and applying, `advanceLiveChange` waits for the user's
+ * approval.
+ */
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
   async ask(run, context, approved) {

@@ -6,8 +6,8 @@ import { requireVolumeRoom } from './measure-volume.ts';
 import { WRITTEN } from './needed-room.ts';
 
 /**
- * Restores one member's data next to its old data, which stays untouched. It is safe to repeat until the step Swap moves the restored data
- * into place.
+ * Restores one member's data next to its old data, which stays untouched. The function can safely be run again, until the restore's later
+ * step Swap has moved the restored data into the data directory.
  */
 export async function fillVolume(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
   if (isFilled(inPlaceTarget(settings))) {

@@ -22,7 +22,7 @@ export const jobSettings = z.object({
    * container fails.
    */
   jobReportFile: z.string().optional(),
-  /** The folders for `measure` and `remove`, with commas between them. */
+  /** The comma-separated names of the folders of old data, for the steps `measure` and `remove`. */
   jobFolders: z.string().optional(),
   /** The size of the database that the new member will copy from the leader after the step `join`. */
   jobDatabaseBytes: count,

@@ -26,8 +26,8 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
     isNeeded: isNeeded || undefined,
   }));
   const directories = (await readDisks(member)).map(({ place, content, disk, freeBytes, totalBytes }) => {
-    // Count these files as free space. etcd removes its preallocated WAL file when it stops (file_pipeline.go), and the step `fill` removes
-    // abandoned files.
+    // Count two kinds of file as free space, because they are removed before the restored data is written. etcd removes its preallocated
+    // WAL file when it stops (file_pipeline.go). The step `fill` removes abandoned files.
     const ahead = pathsIn(content === 'wal' ? place : join(place, 'member', 'wal'), /^[01]\.tmp$/);
     const releasedBytes = bytesOf([...ahead, ...pathsIn(place, STAGED)]);
     return { disk, freeBytes: freeBytes === Infinity ? undefined : freeBytes, totalBytes, releasedBytes };

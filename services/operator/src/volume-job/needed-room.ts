@@ -17,8 +17,8 @@ export const WRITTEN: NewDatabase = { bytes: 0 };
 export type Content = 'data' | 'wal' | 'both';
 
 /**
- * Returns the free space that these directories need on one disk. This is the minimum with which etcd starts and accepts writes. As in
- * every restore, no reserved disk space (disk-reserve.ts) is added.
+ * Returns the free space that these directories need on one disk. This is the minimum with which etcd starts and accepts writes. It does
+ * not include the safety margin of disk-reserve.ts, which restores do not apply.
  */
 export function neededRoom(
   directories: readonly { content: Content }[],

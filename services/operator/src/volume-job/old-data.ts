@@ -10,7 +10,7 @@ import { EtcdOpsError, findLockHolder } from '@etcd-ops/core';
  */
 interface OldData {
   name: string;
-  /** The paths of the folder. A separate WAL directory has a folder with the same name. */
+  /** The paths of the folder. If the member has a separate WAL directory, that directory contains a second folder with the same name. */
   paths: string[];
   /** Whether the folder must be kept, because etcd uses it or a restore has not finished swapping the data directories. */
   isNeeded: boolean;

@@ -38,7 +38,7 @@ export async function openServedStore(
 ): Promise<ObjectStore> {
   const { deadlineMs, silenceMs } = TIMEOUTS[step];
   const [token, ca] = await Promise.all(['token', 'ca.crt'].map((name) => readFile(join(accessDir, name), 'utf8')));
-  // The host name is not checked, because only the operator's own certificate is trusted.
+  // Skip the TLS host name check. It is not needed, because this client trusts only the operator's own certificate.
   const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });
 
   const send = async (call: string, query: Query, signal: AbortSignal | undefined): Promise<IncomingMessage> => {

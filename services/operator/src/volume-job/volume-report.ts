@@ -7,7 +7,7 @@ const reportSchema = z.object({
   /** The member's directories, in the order of `directoriesOf`. */
   directories: z.array(
     z.object({
-      /** Identifies the disk. It is the same for all directories on a node that share their free space. */
+      /** Identifies the disk. Directories on one node have the same value if they share their free space. */
       disk: z.string(),
       /** The free disk space. It is absent if the file system reports no size. */
       freeBytes: z.number().optional(),

@@ -92,8 +92,9 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
 }
 
 /**
- * Checks that the revision that the user approved is still in the source repository, where nothing protects it from retention. Returns
- * undefined if the EtcdStore's location has changed since planning, or if that location contains a different cluster.
+ * Checks that the revision that the user approved is still in the source repository. Retention may have deleted it, because the restore
+ * cannot pin backups there. Returns undefined if the EtcdStore's location has changed since planning, or if that location contains a
+ * different cluster.
  */
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
@@ -101,7 +102,7 @@ export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | unde
   if (listed.place !== source?.store) return undefined;
   await using planned = await planIn(run, listed, { to: { kind: 'revision', timeline, revision }, safeBump: true });
   if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
-  // The approved plan already has the warnings about the encryption keys of Kubernetes.
+  // Skip the warnings about Kubernetes' encryption keys, because the plan that the user approved already contains them.
   return await describePlan(run, { ...planned, keyEvidence: { kind: 'none' } });
 }
 
@@ -165,7 +166,8 @@ function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeli
 }
 
 /**
- * Lists the repositories that the task could read, for an error message. The list is empty if the credentials are limited to one folder.
+ * Lists the repositories that the task could read, for an error message. The list is empty if the store's credentials allow access to only
+ * one folder.
  */
 async function nameRepositories({ task, operator }: TaskRun, store: ObjectStore): Promise<string> {
   const declared = operator.stores.get(sourceStoreName(task, operator));

@@ -7,7 +7,8 @@ import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 /**
  * Returns the repository that a restore reads. That is `restore.source` if it is set, and otherwise the repository of the task's
- * EtcdBackup. The private key always comes from a Secret in the task's namespace, and is never a key of the fleet.
+ * EtcdBackup. The private key that decrypts the backups always comes from a Secret in the task's namespace. The fleet's own keys are never
+ * used.
  * @throws TaskWaits, TaskFailure
  */
 export function restoredRepository(run: TaskRun): Repository {

@@ -46,13 +46,14 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
 
 /**
  * Returns whether a namespace may read a repository. A namespace may read every repository in its own EtcdStores, because it has their
- * credentials anyway. In a shared EtcdStore, the namespace may read only the repositories that its own EtcdBackups could use.
+ * credentials anyway. In another namespace's EtcdStore, it may read only the repositories that an EtcdBackup of its own could write to.
  */
 export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
   if (store.metadata.namespace === namespace) return true;
   const name = repository.slice(namespace.length + 1);
   if (repository !== clusterOfBackup({ namespace, name }) || !objectNameSchema.safeParse(name).success) return false;
-  // A cluster from the fleet's configuration file may also have a name of the form `<namespace>_<name>`.
+  // The name alone does not prove that the repository belongs to this namespace. A cluster from the fleet's configuration file may also
+  // have a name of the form `<namespace>_<name>`.
   const registered = context.clusters.get(repository);
   return registered === undefined || backupOfCluster(registered) !== undefined;
 }

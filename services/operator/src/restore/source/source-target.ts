@@ -25,8 +25,9 @@ interface PlannedTarget {
 }
 
 /**
- * Describes what happens to the current state of etcd, which the restore replaces.
- * @throws TaskWaits, TaskFailure if the current state could be backed up first, but the task as written would not do that.
+ * Describes what happens to etcd's current data, which the restore replaces.
+ * @throws TaskWaits, TaskFailure if the current data could be backed up before the restore, but the task's spec would leave it without a
+ * backup.
  */
 export async function planSourceTarget(run: TaskRun, found: Target): Promise<PlannedTarget> {
   const { backupName } = run.task.spec;
@@ -99,7 +100,7 @@ function isSource(run: TaskRun, { name, store }: Repository): boolean {
 
 /**
  * Warns that the restore also brings back the etcd users of the source repository.
- * @throws TaskWaits, TaskFailure if neither the final check nor the EtcdBackup could authenticate to etcd afterwards.
+ * @throws TaskWaits, TaskFailure if, after the restore, neither the task's check of etcd nor the EtcdBackup could authenticate to etcd.
  */
 export async function planSourceUsers(run: TaskRun, { source }: PlannedState): Promise<string[]> {
   if (source?.authEnabled !== true) return [];
