@@ -44,9 +44,11 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
 }
 
 /**
- * Handles `etcdops.restore`. It records the job, plans the restore and queues the task. If planning fails, the task is still queued, with
- * the error in `refusal`. That is because clients poll the job id, and expect the error in the job, the task history and the notifications.
- * A request that repeats the id of an earlier request gets the state of the earlier job.
+ * Handles `etcdops.restore`. It records the job, plans the restore and queues the task. A request that repeats the id of an earlier request
+ * gets the state of the earlier job.
+ *
+ * If planning fails, the task is still queued, with the error in `refusal`. Clients poll the job id, and expect to find the error in the
+ * job, in the task history and in the notifications.
  * @param signal Aborted when the time for the reply has run out.
  * @param zone The time zone in which the user gave the time. Later replies show their times in this zone.
  */
@@ -156,8 +158,8 @@ async function preflightAfterFirstFull(
 type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure'>;
 
 /**
- * Waits until the job ends, and returns it. After a timeout or at shutdown, it returns the job's last state, because the client still needs
- * the id.
+ * Waits until the job ends, and returns the job. After a timeout or at shutdown, the unfinished job is returned, because the client needs
+ * the job's id to keep polling.
  */
 export async function awaitEnd(
   read: () => Promise<JobState>,

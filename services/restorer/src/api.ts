@@ -75,9 +75,12 @@ interface ApiParts {
 
 /** Maximum number of concurrent restore requests. Each request that waits for its result reads its job every two seconds. */
 const RESTORE_REQUESTS_MAX = 128;
-/** Timeout for a plan. It is long, because finding the revision before a deletion requires a search of the deltas and full snapshots. */
+/**
+ * The timeout for planning a restore. It is long, because finding the revision before a deletion requires a search of the deltas and full
+ * snapshots.
+ */
 const PLAN_TIMEOUT_MS = 60_000;
-/** Timeout for listing old restores, so that a slow disk does not delay the status reply. */
+/** The timeout for listing the directories of earlier restores, so that a slow disk does not delay the status reply. */
 const OLD_RESTORES_TIMEOUT_MS = 2_000;
 
 function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {

@@ -31,7 +31,8 @@ export class FailedMerges {
   }
 
   /**
-   * Starts or doubles a backoff. It applies to a single damaged delta if the error identifies one, and otherwise to the whole time window.
+   * Records a failed merge, and starts or doubles the delay before the next attempt. If the error identifies a damaged delta, the delay
+   * applies only to that delta. Otherwise it applies to all deltas in the merge's time window.
    */
   note(job: MergeJob, error: unknown): void {
     const isOfInput = error instanceof DamagedObjectError && job.inputs.some(({ key }) => key === error.objectKey);

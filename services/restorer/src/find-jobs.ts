@@ -38,7 +38,7 @@ export async function findJob(
   }
   const recorded = (await jobsOf(cluster, context))
     .filter((job) => job.kind === (kind ?? job.kind))
-    // Consider only the newest refused requests, so that many refusals cannot hide a restore that is still running.
+    // Of the refused requests, keep only the newest few. Otherwise many refusals could hide a restore that is still running.
     .filter(({ refusal }, index) => refusal === undefined || index < REFUSALS_MAX);
   const found = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
   const chosen = found.find((job) => job.kind === found[0]!.kind && isPending(job)) ?? found[0];

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { SNAPSHOT_NAME } from './restore-plan.ts';
 
 /**
- * The maximum number of directories to search. A limit is needed because a restore root may be a whole disk. The search is breadth-first,
- * so the limit cuts off the deepest directories.
+ * The maximum number of directories to search. A limit is needed because a directory that is configured for restores may be a whole disk.
+ * The search is breadth-first, so the limit cuts off the deepest directories.
  */
 const DIRECTORIES_MAX = 20_000;
 

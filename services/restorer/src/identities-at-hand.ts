@@ -3,8 +3,8 @@ import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 import { createIdentityLoader } from '@etcd-ops/service-kit';
 
 /**
- * Checks that this service's key files can decrypt new backups of a cluster. The service may deliberately have no key. The keys can also
- * come from a configured command. This check does not run that command, because each call to a key service may be billed and audited.
+ * Checks that this service's key files can decrypt new backups of a cluster. The service may deliberately have no key. If the keys come
+ * from a configured command, this check does not run the command, because each call to a key service may be billed and audited.
  * @returns false if the backups are encrypted, and no key is configured.
  * @throws EtcdOpsError IDENTITY_MISSING, and the errors of `IdentityLoader`.
  */

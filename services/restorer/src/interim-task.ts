@@ -27,8 +27,10 @@ export interface InterimTaskOptions {
 
 /**
  * Speeds up restores when many deltas have accumulated. It merges the newest full snapshot and its deltas into a new, interim full
- * snapshot, without contacting etcd. The task's summary contains that snapshot as `base`, or the `reason` why none was created. The task
- * succeeds in both cases. If no snapshot was created, the scheduler requests one from etcd, which is faster than a retry.
+ * snapshot, without contacting etcd. The task's summary contains the new snapshot as `base`, or the `reason` why none was created.
+ *
+ * The task succeeds even if it creates no snapshot. The scheduler then requests a full snapshot from etcd, which is faster than retrying
+ * this task.
  */
 export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
   try {

@@ -41,7 +41,7 @@ export interface MergeTaskOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** The errors that affect only one time window, so that other windows can still be merged. */
+/** The errors that affect only the deltas of one time window. After such an error, the deltas of other windows can still be merged. */
 const WINDOW_ERROR_CODES = [
   'DELTA_DAMAGED',
   'OBJECT_DAMAGED',
@@ -52,7 +52,10 @@ const WINDOW_ERROR_CODES = [
   // If the merged delta uses a different compression than its first input, it may exceed the size limit for deltas.
   'LIMIT_EXCEEDED',
 ] as const;
-/** Maximum age of the cached list of timelines. The periodic repository inspections usually refresh it sooner. */
+/**
+ * The maximum age of the cached list of the repository's timelines (backup histories). The periodic repository inspections usually refresh
+ * the list sooner.
+ */
 const TIMELINE_AGE_MS = 15 * 60_000;
 /** The maximum number of object keys in an entry of the task history. */
 const KEYS_MAX = 8;
@@ -132,7 +135,8 @@ async function mergeOne(
 ): Promise<MergedDelta | undefined> {
   const { cluster, first, last } = job;
   try {
-    // Merge the summaries of deletions before the deltas. Once the deltas of a window are merged, that window is not processed again.
+    // Merge the summaries of deleted keys first, and the deltas second. Once its deltas are merged, a time window is never processed again,
+    // so summaries that were still unmerged would stay that way.
     const window = { ...job, identities, recipients, signal: context.signal };
     if (inventory.summaries !== undefined) await mergeSummaries(store, inventory.summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });

@@ -19,7 +19,7 @@ const OLD_MS = 24 * 3_600_000;
 const LISTED_MAX = 100;
 const EXPIRY_PAUSE_MS = 60_000;
 
-/** Lists the restores that are older than a day, for `status`. */
+/** Lists the restored data directories and snapshot files that are older than a day, for `status`. */
 export async function listOldRestores(
   settings: Pick<RestorerSettings, 'restoreRoots' | 'restoreShell'>,
   nowMs: number,

@@ -24,10 +24,11 @@ export interface Target {
 const inUse = new Set<string>();
 
 /**
- * Protects the target directories of a restore against symlink races while `work` runs. A user who can write below a restore root could
- * replace a directory by a link after the path was checked. To prevent that, each directory from the restore root down is created if
- * necessary, and opened relative to its parent without following links. `work` gets a path that refers to the opened directory. Error
- * messages show the real path instead.
+ * Protects the target directories of a restore against symlink races while `work` runs. Restores are written below configured directories
+ * (restore roots). A user who can write there could replace a directory by a symbolic link after the path was checked.
+ *
+ * To prevent that, each directory from the restore root down is created if necessary, and opened relative to its parent without following
+ * links. `work` gets a path that refers to the opened directory. Error messages show the real path instead.
  * @throws EtcdOpsError TARGET_REFUSED, TARGET_OCCUPIED, and what `work` throws.
  */
 export async function withPinnedTargets<Result>(
@@ -73,7 +74,8 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   }
   inUse.add(path);
   pins.defer(() => void inUse.delete(path));
-  // Without /proc, the same steps use path names instead, so a symbolic link that is created after the check would be followed.
+  // Without /proc, the directories are accessed by their path names. That gives no protection against a symbolic link that is created after
+  // the check.
   const isPinned = await canPin();
   const enter = async (way: string, named: string): Promise<string> => {
     const { fd } = await holdOpen(open(way, DIRECTORY), named, pins);

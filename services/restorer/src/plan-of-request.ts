@@ -35,8 +35,9 @@ export async function checkedTask(
 ): Promise<RestoreTask> {
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
-  // If this instance has no restore directories (roots), and the task is for another pool of workers, use a placeholder root. The worker
-  // that runs the task checks the paths against its own roots, and moves a default directory below one of them.
+  // If the task is for another pool of workers, this instance may have no root directory for restores. Use a placeholder root in that case.
+  // The worker that runs the task checks the paths against its own roots. If the request named no directory, that worker puts the default
+  // directory below one of its roots.
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
   const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
@@ -72,8 +73,8 @@ export async function planRequestedMoment(
 export async function answerPlan(request: RestoreRequest, host: RequestHost, signal: AbortSignal): Promise<PlanAnswer> {
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
-  // Inspect the target directories only if they are on this host and below its restore roots. The directories of another pool are on
-  // another host.
+  // Inspect the target directories only if they are on this host, below a directory that is configured for restores. If the task is for
+  // another pool of workers, its directories are on another host.
   const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });

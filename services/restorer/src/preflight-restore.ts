@@ -42,11 +42,12 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
 const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
 /**
- * Plans a restore before it is queued, so that the first reply can report mistakes. If planning finds an error that the worker would
- * certainly hit too, the error is stored in the task's `refusal` field. If planning cannot finish, as during an outage of the store, the
- * reply gets only a warning. `mayFail` is set if this host would be unable to run the task. The reply should then wait briefly for the
- * worker's result.
- * @param id The id of the recorded job. It is absent when a suggested correction is being tested.
+ * Plans a restore before it is queued, so that the first reply can report mistakes.
+ * - If planning finds an error that the worker would certainly hit too, the error is stored in the task's `refusal` field.
+ * - If planning cannot finish, as during an outage of the store, the reply gets only a warning.
+ * - If this host would be unable to run the task, `mayFail` is set. The caller should then wait briefly for the worker's result before it
+ *   replies.
+ * @param id The id of the recorded job. It is absent if the call only tests whether a suggested correction of a request would work.
  * @throws EtcdOpsError The errors of `checkedTask`, and the store's error if the members cannot be read from the backups.
  */
 export async function preflightRestore(

@@ -108,7 +108,8 @@ function recordedState(
   nowMs: number,
 ): Pick<JobAnswer, 'state' | 'attempts' | 'failure' | 'waitingFor'> | undefined {
   const state = { state: count > 0 ? 'retrying' : 'waiting', attempts: count, ...(failure && { failure }) } as const;
-  // A worker of etcd-ops 0.5 does not update the record when it starts a task, so a newer progress message indicates the start.
+  // In etcd-ops 0.5, a worker does not update the record of attempts when it starts a task. A progress message that is newer than that
+  // record therefore shows that the task has started.
   const hasStarted = progress !== undefined && Date.parse(progress.at) > Date.parse(updatedAt);
   if (waitingFor === undefined || hasStarted) return count > 0 ? state : undefined;
   const isStale = nowMs - Date.parse(updatedAt) > 2 * WAIT_RECORD_MS;
@@ -148,7 +149,8 @@ async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal)
     const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
-  // Fall back to the record of the last task, because a task that changed nothing leaves no entry in the task history.
+  // Fall back to the record of the cluster's last finished task of this kind. A task that changed nothing leaves no entry in the task
+  // history.
   const last = (await lastDone(bus).get(lastDoneKey(kind, cluster)))?.value;
   return last?.taskId === id ? endOfLast(last) : undefined;
 }

@@ -39,8 +39,8 @@ type ClusterStatus = StatusAnswer['clusters'][number];
 type Done = readonly (readonly [string, LastDone | undefined])[];
 
 /**
- * The task kinds whose failed attempts are shown. A cluster has at most one queued task of each kind, so the record of attempts can be read
- * without a task id.
+ * The task kinds whose failed attempts the status shows. A cluster has at most one queued task of each of these kinds. The record of a
+ * task's attempts can therefore be found without the task's id.
  */
 const COUNTED_KINDS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
 const UNSCHEDULED_FAILURE_MS = 3_600_000;
@@ -95,7 +95,10 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
   return statuses;
 }
 
-/** Reads one cluster's status. `owner` is the watcher that captures its events, and `position` is the last uploaded revision. */
+/**
+ * Reads one cluster's status. `owner` is the watcher service instance that captures the cluster's changes, and `position` is the last
+ * uploaded revision.
+ */
 async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
   const [owner, position, events, last, attempted, watch] = await Promise.all([
@@ -155,9 +158,9 @@ export function schedulesOf({
 }
 
 /**
- * Returns the failures that still apply, newest first. A failure is normally cleared when a task of the same kind succeeds. That cannot
- * happen if the kind has been disabled, so the failure then expires at a restart or after an hour. The same expiry applies to a failure
- * that happened while the cluster was being removed.
+ * Returns the task failures that still apply, newest first. A failure is normally cleared when a task of the same kind succeeds. If that
+ * kind of task has been disabled, no such task runs, so the failure expires at a restart or after an hour instead. A failure that happened
+ * while the cluster was being removed expires in the same way.
  */
 export function standing(
   spec: ClusterSpec,

@@ -62,7 +62,8 @@ export function recoverStep(
   const advice = [
     `Next: run the command in the field "steps" of this reply. Run it on ${hostname()}, ${place}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
-    // The revision bump must cover all writes until the recovery, so it cannot be calculated in advance (see `planSafeBump`).
+    // The bumped revision must exceed the revisions of all writes up to the recovery, so it cannot be calculated in advance (see
+    // `planSafeBump`).
     'When the command runs, it calculates how far to bump the etcd revision, and prints that number.',
     'To preview the recovery, replace --yes with --plan.',
     'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
@@ -97,8 +98,8 @@ function backupWords({ destination }: RestoreTask, { spec, identityFiles }: Rest
 }
 
 /**
- * Returns the flags for authenticating to etcd. The final comparison of the members needs the role root, as full snapshots do. If no user
- * is configured, the name in the client certificate has that role.
+ * Returns the flags for authenticating to etcd. The recovery ends by comparing the members, which needs etcd's role `root`, just as taking
+ * a full snapshot does. If no etcd user is configured, the user named in the client certificate has that role.
  */
 function loginWords({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): string[] {
   return restoreFlagWords(

@@ -38,7 +38,8 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   if (request.allMembers !== true) {
     return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
   }
-  // Hash an id that the client chose. Only an id's first characters are used, and those can be equal in different ids, as in UUIDv7.
+  // If the client chose the id, hash it. Only the first characters of the id are used below, and different ids can begin with the same
+  // characters, as UUIDv7 ids do.
   const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
   const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;

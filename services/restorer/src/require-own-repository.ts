@@ -6,8 +6,10 @@ import { specOf } from './accept-request.ts';
 /**
  * Refuses to create a pin, which protects backups from deletion, while a daemon of another installation writes to the repository. The
  * repository's revisions then belong to another cluster. A pin would keep none of this cluster's data, and would change what the other
- * cluster's retention deletes. The check reads the record that each active daemon keeps in the repository. It cannot use the last capture
- * error, because that error changes when etcd is stopped for a restore.
+ * cluster's retention deletes.
+ *
+ * The check reads the record that each active daemon keeps in the repository. The watcher service's last error would also reveal the other
+ * daemon, but is not used, because it changes when etcd is stopped for a restore.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., BUS_..., CANCELLED.
  */
 export async function requireOwnRepository(
@@ -20,9 +22,10 @@ export async function requireOwnRepository(
   const [rival] = await otherWriters(store, { cluster, writer: await fleetId(bus), nowMs: Date.now(), signal });
   if (rival === undefined) return;
   const { capture } = (await owners(bus).get(clusterKey(cluster)))?.value ?? {};
-  // Skip the check in two cases. The first is that no watcher service exists, so this service only reads the backups of another
-  // installation. The second is that the watcher is watching etcd. It may then have no record in the repository and still be legitimate: a
-  // second daemon can watch an idle cluster without a record, as long as the backups contain the cluster's revision.
+  // Allow the pin in two cases:
+  // - No watcher service exists, so this service only reads the backups of another installation.
+  // - The watcher service is watching etcd, so this daemon is legitimate even if it has no record in the repository. A second daemon can
+  //   watch an idle cluster without a record, as long as the backups contain the cluster's revision.
   if (capture === undefined || capture.watching) return;
   const { host } = rival.record;
   throw new EtcdOpsError('REPOSITORY_IN_USE', {

@@ -45,7 +45,7 @@ export interface TaskPlan {
   hasOtherMembers: boolean;
   /** For each member, the contents of its start files by file name. It is empty if no start files were requested. */
   startTexts: Record<string, string>[];
-  /** Where the settings in those files come from. */
+  /** Notes for the user about where the settings in the members' start files come from. */
   startNotes: string[];
 }
 
@@ -67,7 +67,8 @@ export async function planMoment(
   { store, identities, bus }: RestoreSource,
   { flushMs, ...context }: { signal: AbortSignal; nowMs?: number; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
-  // A safe revision bump depends on the cluster's highest revision. Upload all captured changes, whichever point in time is restored.
+  // A safe revision bump depends on the cluster's highest revision. For a bump, therefore upload all captured changes, and not only those
+  // up to the restored point in time.
   const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
   // Do not wait for the upload when reading a secondary store, which receives new deltas only with the next copy task.
   const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;
@@ -79,8 +80,9 @@ export async function planMoment(
 }
 
 /**
- * Completes the plan with the same checks, warnings and start files as `etcd-ops restore`. It is used for the first reply, for
- * `etcdops.plan` and by the worker. `isPreview` marks a dry run, which checks neither the decryption key nor the revision bump.
+ * Completes a restore plan with the same checks, warnings and member configuration files (start files) as `etcd-ops restore`. It is used
+ * for the first reply to a restore request, for `etcdops.plan`, and by the worker. `isPreview` marks a dry run, which checks neither the
+ * decryption key nor the revision bump.
  * @param isHere True if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(

@@ -24,7 +24,7 @@ const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
 
 /**
  * Records the job of a restore request, from the request's arrival until its task is queued. Without this record, `etcdops.job` would
- * report a previous restore while the request is being planned, and after it was refused.
+ * report the previous restore instead of a request that is still being planned, or that was refused.
  *
  * Two instances of this service may plan a request with the same id at once. The record is therefore written by compare-and-set. It is
  * overwritten unconditionally only after a task has been queued.
@@ -76,7 +76,10 @@ export class RestoreRecord {
     await retry(() => this.#write({ queueBefore }), { ...ELECTION_RETRY, signal });
   }
 
-  /** Queues the task. Each restore has its own NATS subject, so an existing task on that subject belongs to the same request. */
+  /**
+   * Queues the restore task. Each restore has its own NATS subject. If that subject already has a task, the task therefore comes from the
+   * same request.
+   */
   async queue(task: RestoreTask, signal: AbortSignal): Promise<void> {
     const { ops, clock, logger } = this.#context;
     const dispatch = async (): Promise<unknown> => {

@@ -43,9 +43,11 @@ export interface RestoreTaskOptions {
 }
 
 /**
- * Restores into the directories that the task names, which must be below `roots`. The paths are checked again here, because the task may
- * have bypassed the request checks, and a symlink may have changed since then. A receipt file with the task's id and result is written with
- * the data. If NATS delivers the task again, the worker reports the result from that file.
+ * Restores into the directories that the task names, which must be below `roots`. The paths were already checked when the request arrived.
+ * They are checked again, because a task can be queued without a request, and because a symlink may have changed in the meantime.
+ *
+ * A receipt file with the task's id and result is written with the data. If NATS delivers the task again, the worker reports the result
+ * from that file.
  */
 export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome> {
   const { roots, openSource } = options;
@@ -81,7 +83,8 @@ export async function findUnreportedRestore(
 
 /**
  * Writes the start files, which configure each restored member. They are written after the data, so a failed restore leaves no start files.
- * Their contents are saved in the receipt, so that the next worker can write them if this worker is killed in between.
+ * Their contents are also saved in the restore's receipt file. If this worker is killed after writing the data, the next worker writes the
+ * start files from the receipt.
  */
 async function finishRestore(
   task: RestoreTask,

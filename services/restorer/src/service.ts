@@ -82,7 +82,7 @@ function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehe
   });
 }
 
-/** A cached point in time is deleted if it has not been read for this long. */
+/** A past state of etcd that was rebuilt for reading is deleted from the cache if it has not been read for this long. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
 /**
@@ -174,7 +174,8 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
       version: etcdOpsVersion(),
       onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
     });
-  // Keep serving the endpoints that write to etcd, because this may be the only instance that has the etcd credentials.
+  // Keep serving the endpoints that write to etcd even while this instance is missing a file. This may be the only instance that has the
+  // etcd credentials.
   const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
   return writes ? start() : serveWhileAble(host.context, start);
 }
@@ -210,7 +211,7 @@ function readsApi(
   return [...createReadsApi(reads), ...writing];
 }
 
-/** Creates the sessions for reading backups over NATS. Returns undefined if the settings disable such reads. */
+/** Creates the object that serves paged reads of the backups over NATS. Returns undefined if the settings disable such reads. */
 function openReads(context: ServiceContext, settings: RestorerSettings): ReadSessions | undefined {
   const { readConcurrencyMax: concurrencyMax } = settings;
   if (concurrencyMax === 0) return undefined;

@@ -10,7 +10,7 @@ const READ_MS_MAX = 1_000;
 /**
  * Returns a warning for each other queued restore that writes to one of this task's directories. Call it after the task is queued, so that
  * at least one of two simultaneous requests detects the conflict. Neither request is refused, because the other restore may fail, or may
- * run on another host of the pool.
+ * run on a different host.
  */
 export async function findSharedTargets(task: RestoreTask, { ops, clock }: ServiceContext): Promise<string[]> {
   const reading = readQueuedRestores(ops, task.pool, COMPARED_MAX).catch(() => []);

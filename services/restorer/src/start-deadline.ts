@@ -36,7 +36,7 @@ export async function checkExpiry(
  * @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool.
  */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
-  // Repeat the check, because it misses a worker that is between two pull requests.
+  // Repeat the check, because a single check misses a worker that is between two JetStream pull requests.
   const isServed = () => isPoolServed(bus, { kind: 'restore', pool });
   if (await pollUntil(isServed, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX })) return;
   throw new EtcdOpsError('BUS_UNREACHABLE', {

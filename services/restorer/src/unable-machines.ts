@@ -6,8 +6,8 @@ export async function readInstances(bus: Bus): Promise<Instance[]> {
 }
 
 /**
- * Returns the machines that cannot work on this cluster although another machine can. The cluster's status lists them. If no machine can
- * work on the cluster, the status shows a failed task instead.
+ * Returns the machines that cannot work on this cluster, provided that at least one other machine can. The cluster's status lists the
+ * returned machines. If no machine can work on the cluster, the status shows a failed task instead.
  */
 export function unableMachinesOf(cluster: string, all: readonly Instance[]): { unableMachines?: UnableMachine[] } {
   const found = all

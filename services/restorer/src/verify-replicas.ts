@@ -53,8 +53,8 @@ export async function verifyReplicas(
 function resultOf(destination: string, found: EtcdOpsError | Record<string, unknown> | undefined): Results[string] {
   if (found === undefined) return { verdict: 'unknown' };
   if (found instanceof EtcdOpsError) {
-    // Do not report these errors here. The copy task already reports an outage, and an off-site copy that belongs to a different source
-    // store. It also clears its report as soon as the problem is resolved.
+    // Leave these errors to the task that copies backups to the off-site copy. That task already reports an outage, or an off-site copy
+    // that belongs to a different source store. It also clears its report as soon as the problem is resolved.
     const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
     return { verdict: 'unknown', ...(!isOfCopy && { failure: failureOf(found) }) };
   }

@@ -62,8 +62,8 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     worker: `${hostname()}-${process.pid}`,
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
     onFinding: ({ id, kind, what, why, remedy }) => {
-      // Backups that cannot be decrypted only get a note, because the key may deliberately be kept elsewhere. If that becomes a risk, the
-      // problem `nothing-proven` is reported.
+      // Backups that cannot be decrypted only get a note, because the key may deliberately be kept elsewhere. If backups stay untested for
+      // too long as a result, the health check reports the problem `nothing-proven`.
       const isNote = kind === 'note' || (id === 'unreadable' && identities === undefined);
       if (id === 'not-rehearsed') {
         logger.warn({ cluster, why, remedy }, 'The proof skipped its test etcd for lack of memory');
@@ -100,8 +100,8 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
 
 /**
  * Decides whether to upload the record of a test restore. An attempt without the decryption key (`isUnreadable`) is recorded only rarely.
- * It is never recorded if a host with the key has already tested the same full snapshot. Only the newest record counts, so the attempt
- * would hide that host's result.
+ * It is never recorded if a host with the key has already tested the same full snapshot. The record of the attempt would hide that host's
+ * result, because only the newest record is evaluated.
  */
 async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;

@@ -5,9 +5,9 @@ import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
 
 /**
- * The shortest and longest interval between two searches for clusters that have backups but are missing from the fleet. After a machine is
- * lost, the records of its daemons still look active for a minute, so the first search may miss its clusters. The interval therefore starts
- * short.
+ * The shortest and longest interval between two searches for clusters that have backups but are missing from the fleet. The interval starts
+ * short, because the first search may miss the clusters of a machine that was just lost. For a minute after the loss, the repositories
+ * still show that machine's daemons as active.
  */
 const PAUSE_MS = { min: 15_000, max: 3_600_000 };
 const SEARCH_TIMEOUT_MS = 60_000;

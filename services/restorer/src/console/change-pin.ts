@@ -58,8 +58,8 @@ export async function changePin(request: PinRequest, { context, identities, sign
     name: name && checkedName(name),
     reason,
     nowMs,
-    // Pass no abort signal if the request has a tag. A timeout would delete the new pin, although a repeated request may already have
-    // returned that pin to the client.
+    // If the request has an idempotency key (`tag`), pass no abort signal. An abort after a timeout would delete the new pin, although a
+    // repeated request may already have returned that pin to the client.
     ...(tag === undefined ? { signal } : { tag }),
     target,
     plan,

@@ -70,8 +70,8 @@ export class ClusterViews implements AsyncDisposable {
     const nowMs = monotonicMs();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
-    // Read the effective retention policy from the repository's record, which may keep more than the settings do. If the record cannot be
-    // read, the effective policy is unknown.
+    // Read the retention policy in effect from the cluster record in the repository. That policy may keep more backups than the cluster's
+    // settings do. If the record cannot be read, the policy in effect is unknown.
     const inForce = await readClusterRecord(store, cluster, { signal: responseTimeout(RECORD_TIMEOUT_MS) })
       .then((record) => findRetention(record, { spec, place: spec.store }))
       .catch(() => undefined);

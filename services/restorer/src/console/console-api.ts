@@ -87,8 +87,8 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
-  // Inspect the repository right after a change of the spec, because the inspection records a changed retention policy. For an idle
-  // cluster, the retention warning would otherwise appear or disappear ten minutes late.
+  // Inspect the repository right after a change of the spec, because the inspection is what records a changed retention policy. Otherwise,
+  // for an idle cluster, the warning about a pending retention change would appear or disappear ten minutes late.
   const unsubscribe = context.clusters.subscribe((change) => {
     if (change.kind === 'changed' && !isSameRetention(change.spec.retention, change.previous.retention)) {
       repositories.forget(change.spec.name);
@@ -121,8 +121,8 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       answer: settingsAnswerSchema,
       handler: async ({ cluster }) => {
         const settings = listSettings(specOf(context, cluster), restoreRoots);
-        // NATS is needed to find the instances of this service that run on the members' hosts. If the search fails, return the settings
-        // alone.
+        // Search NATS for the instances of this service that run on the etcd members' hosts. If the search fails, return the settings
+        // without those instances.
         const pools = await memberPools(context, cluster).catch(() => []);
         return pools.length === 0 ? settings : { ...settings, memberPools: pools };
       },
@@ -147,9 +147,9 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
 }
 
 /**
- * Serves `etcdops.view`, through which the web console browses backups. Any instance of this service may answer the first request. The
- * reply contains `reader`, which identifies a NATS subject of that instance. Further requests use this subject, so they go to the instance
- * that already has the revision open.
+ * Serves `etcdops.view`, through which the web console browses backups. Any instance of this service may answer the console's first
+ * request. The reply's field `reader` identifies a NATS subject of the instance that answered. The console sends further requests to that
+ * subject, so that they reach the instance that already has the revision open.
  */
 export function createViewsApi(sessions: ReadSessions, views: ClusterViews): ApiEndpoint[] {
   const reader = `view.${sessions.reader}`;

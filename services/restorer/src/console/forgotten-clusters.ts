@@ -13,12 +13,14 @@ import {
 const READS = { readsAhead: 8 };
 
 /**
- * Returns the *forgotten* clusters in a store. When a lost fleet is rebuilt, these are the clusters that it backed up before, but that were
- * not added again.
+ * Returns the *forgotten* clusters in a store. These are the clusters that a lost fleet backed up, and that were not added again when the
+ * fleet was rebuilt.
  *
- * A fleet keeps renewing a record in the repository of each of its clusters. A cluster counts as forgotten if its newest record comes from
- * a fleet that also backed up one of the current clusters (`own`). That fleet must have stopped renewing both records at about the same
- * time. This rule excludes the clusters of other fleets, and clusters that were removed earlier.
+ * A fleet keeps renewing a record in the repository of each of its clusters. A cluster counts as forgotten if both of these are true:
+ * - Its newest record comes from a fleet that also backed up one of the current clusters (`own`).
+ * - That fleet stopped renewing its records for the two clusters at about the same time.
+ *
+ * This rule excludes the clusters of other fleets, and clusters that were removed before the fleet was lost.
  */
 export async function findForgotten(
   store: ObjectStore,

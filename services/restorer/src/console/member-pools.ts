@@ -3,7 +3,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /**
  * Returns the voting members that can be restored directly on their own hosts. For that, an instance of the restorer service must run on
- * the member's host. It takes restore tasks from a queue (a pool) that is named after the member.
+ * the member's host. That instance takes restore tasks from a queue (a pool) that is named after the member.
  */
 export async function memberPools(
   { bus, ops }: Pick<ServiceContext, 'bus' | 'ops'>,
@@ -18,7 +18,10 @@ export async function memberPools(
   );
 }
 
-/** Returns the members whose task queue (pool) is served by a running restorer service. With fewer than two, the result is empty. */
+/**
+ * Returns the members that have a running instance of the restorer service on their task queue (pool). If there are fewer than two such
+ * members, the result is empty.
+ */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));

@@ -8,14 +8,14 @@ import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
  */
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;
-/** How long a fleet report waits for the pins. If the store is slower, the pins appear in the next report. */
+/** How long a fleet report waits for the pins to be read from the store. If the store is slower, the next report uses the result. */
 const WAIT_MS = 500;
 
 type Open = NonNullable<ClusterReport['deletions']>;
 
 interface PinReading {
   atMs: number;
-  /** The ids of the alarm pins that no longer exist in the store. */
+  /** The ids of the pins that deletion alarms have created, and that no longer exist in the store. */
   released: ReadonlySet<string>;
 }
 
@@ -69,7 +69,10 @@ export class OpenAlarms {
     return alarms.filter(({ pin }) => pin === undefined || released?.has(pin) !== true);
   }
 
-  /** Finds the alarms whose pins were released. A pin is uploaded before its alarm is raised, so a missing pin must have been released. */
+  /**
+   * Finds the deletion alarms whose pins a user has released. Each alarm pins the revision before the deletion, and that pin is uploaded
+   * before the alarm is raised. A missing pin must therefore have been released.
+   */
   async #readPins(cluster: string, alarms: readonly DeletionAlarm[]): Promise<void> {
     const reading: PinReading = { atMs: monotonicMs(), released: this.#readings.get(cluster)?.released ?? new Set() };
     this.#readings.set(cluster, reading);

@@ -45,8 +45,8 @@ const LISTING_TTL_MS = 2_000;
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
 /**
- * The delay before the first inspection of the repositories. A lost metadata file can be rewritten only if an inspection read it before it
- * was lost, so the delay is short.
+ * The delay before the first inspection of the repositories. The delay is short, because this service can rewrite a lost metadata file only
+ * if an earlier inspection has read that file.
  */
 const FIRST_RECONCILE_MS = 15_000;
 
@@ -58,7 +58,7 @@ interface Listing {
 
 /** What the KV buckets of NATS hold about one cluster. */
 interface ClusterRecords {
-  /** The watcher that captures the cluster's events, and its last report. */
+  /** The instance of the watcher service that captures the cluster's changes, and the last report of that instance. */
   owner?: Owner;
   /** The newest revision that the uploader has uploaded. */
   position?: Position;

@@ -51,8 +51,8 @@ export class RepositoryReader implements RepositorySource {
    */
   #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /**
-   * True if repairs were not allowed during the last inspection. When they are allowed again, a new inspection is forced, because a loss of
-   * backups may not be recorded yet.
+   * True if repairs were not allowed during the last inspection. That inspection may have found lost backups without being able to record
+   * the loss. A new inspection is therefore forced as soon as repairs are allowed again.
    */
   #isRepairDeferred = false;
   /** The maximum age of a cached listing of the store that the next inspection may use. */
@@ -100,7 +100,7 @@ export class RepositoryReader implements RepositorySource {
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
       return await this.#healthy.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
     } catch {
-      // Treat an error as a failed probe. A complete inspection then follows, and reports the cause.
+      // If this quick check of the repository throws, count it as failed. A complete inspection then follows, and reports the cause.
       return false;
     }
   }
@@ -142,8 +142,8 @@ export class RepositoryReader implements RepositorySource {
   }
 
   /**
-   * Returns whether the repository is still only waiting, either for its first test restore or for `gc confirm`, and has no other problem.
-   * The wait can last for days or months, so it must not cause a complete inspection every minute.
+   * Returns whether the repository's only problem is still that it is waiting, either for its first test restore or for `gc confirm`. That
+   * wait can last for days or months, so it must not cause a complete inspection every minute.
    */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));

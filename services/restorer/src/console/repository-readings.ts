@@ -17,11 +17,14 @@ export const LASTING = new Set(['gap', 'backups-lost']);
 /** A repository that has received new deltas gets this many cheap checks (probes) per inspection interval. */
 const PROBES_IN_PERIOD = 12;
 /**
- * The pause between two inspections. The short pause applies to the cheap checks (probes). It also applies to the first inspection of each
- * repository, because no heartbeat is sent until every repository has been inspected.
+ * The pause between two inspections. The pause `short` applies to the cheap checks (probes), and to the first inspection of each
+ * repository. First inspections are urgent, because no heartbeat is sent to external monitoring until every repository has been inspected.
  */
 const PAUSE_MS = { usual: 250, short: 25 };
-/** Limits for `confirm`: the number of clusters per call, the timeout, and how long a result that missed the timeout stays usable. */
+/**
+ * Limits for the method `confirm`, which checks cached inspection results against the stores. They are the number of clusters per call, the
+ * timeout, and how long a result that arrived after the timeout stays usable.
+ */
 const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
 /** An inspection that takes longer than this continues in the background, while repositories in other stores are inspected. */
 const SLOW_MS = 2_000;
@@ -39,7 +42,10 @@ export interface RepositorySource {
    * inspecting again early.
    */
   read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
-  /** Runs a cheap probe. Returns true if the last inspection found nothing to repair, and its result is still valid. */
+  /**
+   * Runs a cheap check of the repository. Returns true if the last inspection found nothing to repair, and the result of that inspection is
+   * still valid.
+   */
   confirm(report: ClusterReport): Promise<boolean>;
 }
 
@@ -49,7 +55,7 @@ interface RepositoryState {
   /** The `taskFingerprint` at the last inspection. When the fingerprint changes, a new inspection is due. */
   tasks?: string | undefined;
   readMs: number;
-  /** The time at which an inspection or a probe last listed the store, and the last uploaded revision at that time. */
+  /** When an inspection or a cheap check (probe) last listed the store. `revision` is the newest revision uploaded by then. */
   checkedMs: number;
   revision?: number | undefined;
   /** True if the store did not respond to `confirm` in time. The cached inspection result is not trusted until the store responds. */
@@ -83,15 +89,15 @@ export class RepositoryReadings {
     this.#signal = signal;
   }
 
-  /** The interval at which `refresh` probes the repository of a busy cluster. */
+  /** The interval at which `refresh` runs a cheap check (probe) on the repository of a busy cluster. */
   get probePeriodMs(): number {
     return this.#periodMs / PROBES_IN_PERIOD;
   }
 
   /**
-   * Starts the inspections that are due, given the reports of all clusters.
-   * @param isShown False if no client has requested the reports, and only the background repairs need them. A probe then replaces the
-   * periodic inspection.
+   * Starts the repository inspections that are due, given the reports of all clusters.
+   * @param isShown False if no client has requested the reports, and only the background repairs need them. A cheap check (probe) then
+   * replaces the periodic inspection.
    */
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
@@ -172,7 +178,8 @@ export class RepositoryReadings {
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
-    // Also probe if the clock has jumped forwards or backwards, because the expiry time of the inspection result must then be renewed.
+    // Also run the cheap check if the clock has jumped forwards or backwards. After a jump, the expiry time of the cached inspection result
+    // is wrong, and the check renews it.
     return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 

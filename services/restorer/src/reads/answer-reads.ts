@@ -23,8 +23,8 @@ import { openFlushed, openPlanned, openRequested, type ReadContext } from './rea
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
 /**
- * A reply in pieces, which the caller packs into pages. A piece with `facts` sets top-level fields, and a piece with an `entry` appends
- * that entry to its `list`.
+ * A reply as a sequence of parts, which the caller packs into pages. A part with `facts` sets top-level fields of the reply. A part with an
+ * `entry` appends that entry to the list that the part's field `list` names.
  */
 type Parts = AsyncGenerator<ReadPart, void, undefined>;
 

@@ -25,7 +25,10 @@ import { resolveWriterAccess } from './writer-access.ts';
 
 /** What this service needs to write to running clusters. */
 export interface WritingContext {
-  /** The directory with the credentials for each cluster. It is undefined if only tasks of the Kubernetes operator may write. */
+  /**
+   * The directory with the etcd credentials for each cluster. If it is undefined, this service writes to etcd only for tasks of the
+   * Kubernetes operator.
+   */
   credentials: string | undefined;
   ops: Bus;
   logger: Logger;

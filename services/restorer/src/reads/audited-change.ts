@@ -15,7 +15,7 @@ interface Change<Report> {
   /** The request. The audit entry records its selection of keys, its options and its user. */
   message: { cluster: string; write?: string };
   planned: { revision: number; timeline?: number | undefined };
-  /** The number of keys that the plan changes. */
+  /** The number of keys that the undelete or rollback plans to change. */
   keys: number;
   write: () => Promise<Report>;
   /** Returns the requested keys that were not restored to their earlier state. */

@@ -10,8 +10,8 @@ export interface UsedMoment extends Disposable {
 }
 
 /**
- * A request to rebuild etcd's state at a point in time for reading. `name` identifies the point in time. Only a few are rebuilt at once,
- * and the other fields determine when it is this request's turn.
+ * A request to rebuild etcd's state at a point in time for reading. `name` identifies the point in time. Only a few states are rebuilt at
+ * once, and the other fields determine when this request gets its turn.
  */
 export interface WantedMoment {
   name: string;
@@ -21,8 +21,8 @@ export interface WantedMoment {
 }
 
 /**
- * The default concurrency limits. They allow small databases to be opened while large databases are being opened. They also prevent one
- * slow store from blocking all other requests.
+ * The default limits on how many past states of etcd are rebuilt at once. They allow small databases to be rebuilt while large databases
+ * are in progress. They also prevent one slow store from blocking all other requests.
  */
 const DEFAULT_SLOTS: SlotOptions = {
   concurrencyMax: 8,
@@ -39,8 +39,10 @@ interface Opened {
 
 /**
  * A reference-counted cache of open points in time, which the code calls moments. An open point in time is etcd's key space at one past
- * revision, rebuilt from the backups. Opening one is expensive, so only a few are opened at a time. Each stays open for `idleMs` after its
- * last read, because data from encrypted backups is not cached on disk and would have to be rebuilt.
+ * revision, rebuilt from the backups. Opening one is expensive, so only a few are opened at a time.
+ *
+ * A point in time stays open for `idleMs` after its last read. Data from encrypted backups is not cached on disk, so the next read would
+ * otherwise have to rebuild the key space.
  */
 export class OpenMoments implements AsyncDisposable {
   readonly #opened = new Map<string, Opened>();

@@ -110,7 +110,7 @@ function momentOf(request: ReadPoint): WantedRestore['to'] {
   return { ...target, kind: 'before-delete-objects', objects: request.beforeDeleteObjects };
 }
 
-/** Opens a planned point in time, or reuses it if another read already has it open. */
+/** Rebuilds etcd's key space at the revision of a restore plan, or reuses the key space if another read already has it open. */
 export async function openPlanned(
   { store, inventory, identities }: BackupRepository,
   plan: RestorePlan,

@@ -1,6 +1,6 @@
 import { asBase64, EtcdOpsError } from '@etcd-ops/core';
 
-/** A piece of an answer: fields that appear once, or an entry of one of its lists. */
+/** A part of a reply. It holds either top-level fields of the reply, or one entry of a list in the reply. */
 export type ReadPart = { facts: Record<string, unknown> } | ListedPart;
 
 export interface ListedPart {
@@ -17,8 +17,9 @@ export type PageContent = Record<string, unknown>;
 const BASE64_GROUP = 3;
 
 /**
- * Splits an entry that is too large for one page. All parts have the same fields, and every part except the last has `continues` set.
- * @throws EtcdOpsError LIMIT_EXCEEDED if the entry does not fit even without its bytes.
+ * Splits a list entry that is too large for one page of a reply. All parts have the same fields, and every part except the last has
+ * `continues` set.
+ * @throws EtcdOpsError LIMIT_EXCEEDED if the entry does not fit even without its binary fields (`bytes`).
  */
 function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
   const fields = Object.entries(bytes).flatMap(([name, value]) =>

@@ -25,9 +25,12 @@ export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'iden
   concurrencyMax: number | undefined;
 }
 
-/** If a page takes longer than this, the reply reports progress instead. The limit is below the 5 s timeout of `nats req`. */
+/**
+ * If computing a page takes longer than this, the client gets a progress message instead of the page. The limit is below the 5 s timeout of
+ * `nats req`.
+ */
 const ANSWER_WITHIN_MS = 3_000;
-/** How long a read is kept for a client that does not ask for its next page. */
+/** How long the state of a paged reply is kept if the client does not request the next page. */
 const READ_IDLE_MS = 60_000;
 const MOMENT_IDLE_MS = 5 * 60_000;
 const READS_MAX = 64;
@@ -49,8 +52,8 @@ export class ReadSessions implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #moments: OpenMoments;
   /**
-   * The sessions, least recently used first. A session with `isKept` remains after its last page was sent, so that the client can request
-   * that page again if the reply is lost.
+   * The state of each paged reply, least recently used first. An entry with `isKept` remains after its last page was sent, so that the
+   * client can request that page again if the message is lost.
    */
   readonly #reads = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
   readonly #evictionTimer = setInterval(() => this.#evict(READS_MAX), READ_IDLE_MS / 4).unref();
@@ -61,8 +64,9 @@ export class ReadSessions implements AsyncDisposable {
   }
 
   /**
-   * Begins a read, and returns its first page.
-   * @param isChange True if the request modifies a cluster. A client that has lost the last reply must then not repeat the whole request.
+   * Begins a paged reply, and returns its first page.
+   * @param isChange True if the request modifies a cluster. The final page is then kept, because a client that has lost that page must not
+   * repeat the modification to get it.
    */
   async begin(
     name: ReadName,
@@ -85,8 +89,8 @@ export class ReadSessions implements AsyncDisposable {
     const begun = { name, read, isKept: name !== 'view' };
     this.#reads.set(id, begun);
     const first = await this.page(id, 0);
-    // Keep the session of a request that modifies a cluster. If the request was slow, the client has received a `next` subject, and can ask
-    // there for the result without repeating the modification.
+    // Keep the reply to a request that modifies a cluster. If the request was slow, the client has received the NATS subject `next`. The
+    // client can ask on that subject for the result, without repeating the modification.
     begun.isKept ||= isChange;
     return first;
   }

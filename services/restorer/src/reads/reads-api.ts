@@ -98,7 +98,9 @@ export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
   });
 }
 
-/** Creates the endpoint `etcdops.undelete`. It returns its plan page by page, and writes to the cluster once the plan is confirmed. */
+/**
+ * Creates the endpoint `etcdops.undelete`. It returns the planned writes page by page, and applies them once the client has confirmed them.
+ */
 export function createUndeleteApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'undelete',

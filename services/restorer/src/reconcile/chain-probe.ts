@@ -10,8 +10,9 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * The minimum interval between listings of the newest deltas. If a heartbeat is configured, a probe runs every 30 seconds, and every second
- * probe lists the deltas. Without a heartbeat, probes are rarer, and every probe lists them.
+ * The minimum interval between two listings of the newest deltas by a probe, which is a cheap check of the repository. If a heartbeat is
+ * configured, a probe runs every 30 seconds, so every second probe lists the deltas. Without a heartbeat, probes are rarer, and every probe
+ * lists them.
  */
 const DELTAS_PAUSE_MS = 45_000;
 
@@ -47,7 +48,8 @@ export class ChainProbe {
   async confirm(store: ObjectStore, durable: ClusterReport['durable'], signal: AbortSignal): Promise<boolean> {
     const cache = listingCacheOf(store, this.#cluster);
     const { timeline, first, last } = this.#chain;
-    // A complete listing may exceed the time limit of a probe, so it is left to the next inspection.
+    // Fail the probe if the whole store has to be listed again. That listing may exceed the probe's time limit, so it is left to the next
+    // complete inspection.
     if (cache.isWholeDue || (durable?.timeline ?? timeline) !== timeline) return false;
     const listsDeltas = cache.isCheap || performance.now() - this.#deltasListedMs >= DELTAS_PAUSE_MS;
     if (listsDeltas) this.#deltasListedMs = performance.now();

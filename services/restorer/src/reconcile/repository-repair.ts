@@ -46,9 +46,9 @@ interface Observed extends RepositoryContents {
 }
 
 /**
- * Repairs a repository whose objects were deleted or damaged. It rewrites `cluster.json` and the records of timelines. It also requests a
- * full snapshot if the newest state cannot be restored with the configured decryption keys. Each loss is recorded in `cluster.json`, so
- * that every host still reports the loss after the repair.
+ * Repairs a repository whose objects were deleted or damaged. It rewrites the metadata files `cluster.json` and `timeline.json`. It also
+ * requests a full snapshot if the newest state cannot be restored with the configured decryption keys. Each loss of backups is recorded in
+ * `cluster.json`, so that every host still reports the loss after the repair.
  */
 export class RepositoryRepair {
   readonly #context: Context;
@@ -61,8 +61,8 @@ export class RepositoryRepair {
   #hadFull = false;
   #recipientsDiffer = false;
   /**
-   * A loss that is not yet recorded in `cluster.json`. It must be remembered, because a later inspection finds the repository already
-   * repaired.
+   * A loss of backups that is not yet recorded in `cluster.json`. It is kept here because a later inspection could not detect the loss once
+   * the repository has been repaired.
    */
   #unrecorded: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
@@ -123,8 +123,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Requests a full snapshot if the backups cannot be restored because some are missing or cannot be decrypted. No loss of backups is
-   * reported if a snapshot is already queued, for example because the cluster's history has just diverged.
+   * Requests a full snapshot if the backups cannot be restored because some are missing or cannot be decrypted. Returns the loss of backups
+   * to record. If a full snapshot is already queued, for example because the cluster's history has just diverged, no loss is returned.
    */
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
@@ -133,8 +133,8 @@ export class RepositoryRepair {
     const { count, nextMs } = this.#fullBackoff;
     if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // Use the cause `gap`, which is the most fitting cause that uploaders of etcd-ops 0.5 accept. With the cause `request`, those uploaders
-    // would write even if the store's disk is unmounted, and fill the empty mount point.
+    // Give `gap` as the task's cause. It is the most fitting cause that the uploader service of etcd-ops 0.5 accepts. With the cause
+    // `request`, that version would write the snapshot even if the store's disk is unmounted, and fill the empty mount point.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
@@ -148,7 +148,8 @@ export class RepositoryRepair {
 
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
     const current = line.durable?.timeline;
-    // Consider only timelines with a full snapshot, because retention deletes the record of an old timeline after its last full snapshot.
+    // Consider only the timelines (backup histories) that still have a full snapshot. When retention deletes the last full snapshot of an
+    // old timeline, it also deletes the timeline's record.
     const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
     const records = new Map<number, TimelineRecord>();
     let loss: Loss | undefined;
@@ -170,9 +171,9 @@ export class RepositoryRepair {
   }
 
   /**
-   * Rebuilds a missing `timeline.json` from the backups, but only after the uploader has reached that timeline. When the uploader begins a
-   * timeline, it pins the last state of the previous timeline against deletion. It skips that step if the file already exists, so the file
-   * must not be written too early.
+   * Rebuilds a missing `timeline.json`, the record of one backup history (timeline), from the backups. It does so only after the uploader
+   * service has reached that timeline, for the following reason. When the uploader begins a timeline, it pins the last state of the
+   * previous timeline against deletion. If the file already exists, the uploader skips that step.
    */
   async #inferTimeline(
     cluster: string,
@@ -215,8 +216,8 @@ export class RepositoryRepair {
   }
 
   /**
-   * Infers what was lost if `cluster.json` is missing or new. The file is new if a scheduled full snapshot has recreated it before this
-   * inspection. An emptied local directory is not reported as a loss, because only a user can start a new repository there.
+   * Infers what was lost if `cluster.json` is missing, or if a scheduled full snapshot has recreated the file before this inspection. An
+   * emptied local directory is not reported as a loss, because only a user can start a new repository in a local directory.
    */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
     if (typeof record !== 'object') return record === 'later-format' ? undefined : 'records';
@@ -245,16 +246,16 @@ export class RepositoryRepair {
 }
 
 /**
- * Returns whether repairs are allowed. They are allowed only while changes are being captured, or if deltas are disabled. A daemon that is
- * not capturing may be running on a cloned host.
+ * Returns whether the repository may be repaired. That is allowed only while etcd's changes are being captured, or if deltas are disabled.
+ * A daemon that is not capturing changes may be running on a cloned host.
  */
 export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport): boolean {
   return snapshots.deltaPeriodMs === 0 || capture?.watching === true;
 }
 
 /**
- * Returns the loss of backups that the most recent full snapshot task reported. If the bucket was emptied while no daemon was running, that
- * task is the only one to have seen it empty.
+ * Returns the loss of backups that the most recent full snapshot task reported. This matters if the bucket was emptied while no daemon was
+ * running. The snapshot task then refills the bucket before an inspection can find it empty.
  */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
   const { emptiedAfter, store: emptied } = last?.summary ?? {};

@@ -30,8 +30,8 @@ const SHOW_CLUSTERS: Proposal = {
 
 /**
  * Returns the reply fields that help a user to correct a refused request. If the request names no known cluster, the fields list the known
- * clusters. They also suggest the request to send next, which is the first corrected version that passes a dry run. If none passes, the
- * suggested request only lists the available choices.
+ * clusters. They also suggest the request to send next, which is the first corrected version that passes a dry run. If no version passes,
+ * they suggest a request that lists what the user can choose from.
  * @param untilMs The deadline for the dry runs, on the monotonic clock.
  */
 export async function correctRequest(
@@ -77,8 +77,8 @@ export async function correctRequest(
     Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
   );
   const chosen = found ?? (cluster === undefined || isOfJob ? SHOW_CLUSTERS : showMoments(cluster));
-  // If the most likely correction failed its dry run with a different error, include that error. It explains why the suggested request does
-  // less than the original request.
+  // The most likely correction may have failed its dry run with a different error than the original request. Include that error, because it
+  // explains why the suggested request does less than the user asked for.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
   return { ...known, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };

@@ -73,7 +73,7 @@ function plain(name: string): string {
 function fieldMeant(typed: string, shape: Shape): string | undefined {
   const known = Object.keys(shape);
   const name = [typed, SYNONYMS.get(plain(typed))].find((one) => one !== undefined && known.includes(one));
-  // Do not guess for a negated name such as `noSafeBump`, because the most similar name means the opposite.
+  // Do not guess which field a negated name such as `noSafeBump` means, because the most similar field, `safeBump`, does the opposite.
   return name ?? (/^(?:no|un(?!t))/i.test(typed) ? undefined : nameMeant(typed, known));
 }
 

@@ -4,7 +4,7 @@ import type { Fields } from './loose-fields.ts';
 import type { MendedFields } from './mend-fields.ts';
 import { TIME_FIELDS } from './reply-times.ts';
 
-/** A request to suggest in place of a refused request, with one sentence that explains each difference. */
+/** A request to suggest in place of a refused request. Each difference between the two is explained in one sentence. */
 export interface Proposal {
   endpoint: string;
   fields: Fields;
@@ -126,7 +126,7 @@ function asPlan(proposal: Proposal): Proposal {
   return changed({ ...proposal, endpoint: 'plan' }, {}, note);
 }
 
-/** Returns a copy of the proposal with additional fields, and with a note that explains them. */
+/** Returns a copy of a suggested request with additional fields, and with a note that explains those fields. */
 export function changed({ endpoint, fields, notes }: Proposal, added: Fields, note: string): Proposal {
   return { endpoint, fields: { ...fields, ...added }, notes: [...notes, note] };
 }

@@ -5,7 +5,7 @@ import { isFields, type Fields } from './loose-fields.ts';
 export const SENTENCES = ['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines'];
 /** The reply fields whose text may suggest a command. */
 const WITH_COMMANDS = [...SENTENCES, 'hint', 'notes', 'startNotes', 'staleWatches'];
-/** The reply fields that contain nested objects with the text fields above. */
+/** The reply fields that hold nested objects, which may themselves contain text for people. */
 const PARTS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
 );
