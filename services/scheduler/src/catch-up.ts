@@ -6,7 +6,8 @@ import type { RecurringJob } from './recurring-jobs.ts';
 import { createJitter } from './kind-ticks.ts';
 
 /**
- * How often a job that is behind schedule is checked. The interval grows with the fleet, because an outage affects all clusters at once.
+ * How often a recurring job is checked while it is behind schedule. The interval grows with the number of clusters, because an outage puts
+ * the jobs of all clusters behind at once.
  */
 const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
 
@@ -50,11 +51,11 @@ class CatchUp {
   readonly #options: ClusterScheduleOptions;
   readonly #startMs: number;
   #ownDisruptions = 0;
-  /** The count of disruptions when the job was last found up to date. */
+  /** How many disruptions, such as lost connections to NATS or failed tasks, had been counted when the job was last found up to date. */
   #reconciledDisruptions: number | undefined;
   /**
-   * The consecutive failures, from which the backoff is computed. A restart or a changed spec resets the count, because either may have
-   * fixed the cause.
+   * The job's consecutive failures, from which the backoff is computed. A restart or a change of the cluster's spec resets the count,
+   * because either may have fixed the cause.
    */
   #failures: { count: number; lastId: string } | undefined;
 
@@ -126,8 +127,8 @@ class CatchUp {
 }
 
 /**
- * Returns the scheduled time (tick) to give a task that is repeated. All schedulers compute the same value. Workers skip a task that is
- * scheduled before the most recently finished task, so the result is later than that task's scheduled time.
+ * Returns the scheduled time (tick) for a task that is requested again. All schedulers compute the same value. The result is later than the
+ * scheduled time of the most recently finished task, because workers skip a task with an earlier time.
  */
 function tickAfter({ finishedAt, tick }: LastDone): number {
   return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);

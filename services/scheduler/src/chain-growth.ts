@@ -3,13 +3,13 @@ import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 import { numberOf, recordOf } from './result-facts.ts';
 
 /**
- * The prefix of the task id of an interim full snapshot. An interim snapshot is made only so that restores need to apply fewer deltas. A
- * task's result does not include the request, so only this prefix shows that the snapshot is interim.
+ * The prefix of the task id of an interim full snapshot. An interim snapshot is made only so that restores need to apply fewer deltas. In
+ * the task history, only this prefix identifies such a snapshot, because a task's result does not include its request.
  */
 export const INTERIM_TASK_NAME = 'interim';
 /**
- * How many recent deltas are remembered. Deltas keep arriving while existing backups are being merged into a new full snapshot. Once that
- * snapshot exists, they must be counted as deltas that follow it.
+ * How many recent deltas are remembered. Deltas keep arriving while existing backups are being merged into a new full snapshot. When that
+ * snapshot is finished, the remembered deltas are used to count the deltas that follow it.
  */
 const RECENT_MAX = 32;
 
@@ -24,15 +24,18 @@ interface StoredDeltas {
 export interface Growth {
   /** The id of the task that made the newest full snapshot, interim or not. */
   base: string;
-  /** The number of deltas since the base. */
+  /** The number of deltas since the newest full snapshot (the base). */
   deltas: number;
   storedBytes: number;
   baseRevision: number;
-  /** The revision of the newest delta, or of the base if there is no delta. */
+  /** The revision of the newest delta, or of the newest full snapshot if no delta follows it. */
   revision: number;
-  /** The uncompressed sizes of the base and its deltas. They determine how long a restore takes. */
+  /** The uncompressed sizes of the newest full snapshot and its deltas. They determine how long a restore takes. */
   plain: ChainGrowth;
-  /** The sizes in the store, counted from the newest full snapshot that is not an interim snapshot. */
+  /**
+   * The sizes of the backups in the store, counted from the newest regular full snapshot. An interim full snapshot, which only speeds up
+   * restores, does not restart this count.
+   */
   stored: ChainGrowth;
   /** True if the restorer service was asked to merge these backups into a new (interim) full snapshot, but did not create one. */
   isMergeRefused: boolean;
@@ -62,11 +65,16 @@ export function dueBase(
   return { kind: 'full', cause: 'delta-bytes', isInterim: true };
 }
 
-/** Tracks the growth of each cluster's chain since its newest full snapshot, from the history of finished tasks. */
+/**
+ * Tracks the number and size of each cluster's deltas since its newest full snapshot. The data comes from the history of finished tasks.
+ */
 export class ChainGrowths {
   readonly #growths = new Map<string, Growth>();
 
-  /** Processes one entry of the task history. Entries MUST come in order. A repeated full snapshot only restarts the count. */
+  /**
+   * Processes one entry of the task history. Entries MUST come in order. A repeated entry for a full snapshot only restarts the count of
+   * deltas.
+   */
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);
@@ -112,8 +120,8 @@ export class ChainGrowths {
       isMergeRefused: false,
       recent: [],
     };
-    // Carry over the deltas with higher revisions only if the snapshot was merged from backups. A snapshot from etcd may begin a new
-    // history (timeline), as after a restore. Those deltas would then belong to the old history.
+    // Deltas with higher revisions than the new snapshot count as following it only if the snapshot was merged from backups. A snapshot
+    // from etcd may begin a new history (timeline), as after a restore. Those deltas would then belong to the old history.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);

@@ -21,7 +21,10 @@ export interface ClusterScheduleOptions {
   signal: AbortSignal;
   /** Returns the current number of clusters in the fleet. */
   fleetSize: () => number;
-  /** Counts lost connections to NATS, failed tasks of this cluster, and changes of its recipients. An increase triggers a catch-up. */
+  /**
+   * Counts lost connections to NATS, failed tasks of this cluster, and changes of the cluster's encryption recipients. When the count
+   * increases, the scheduler checks for missed tasks.
+   */
   disruptions: () => number;
   /**
    * When the schedule of the cluster's previous spec stopped, or undefined for the first spec. Scheduled times before this time are not

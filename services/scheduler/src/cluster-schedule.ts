@@ -80,8 +80,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;
   if (deltaPeriodMs === 0) return;
   const period = periodSchedule(deltaPeriodMs);
-  // Retry failed delta tasks. A delta task may fail even after its upload, and an idle cluster gets no further delta that would clear the
-  // failure.
+  // Retry failed delta tasks. A delta task may fail even after it has uploaded its delta. Without a retry, the failure would stay in the
+  // status of an idle cluster, which gets no further delta task.
   catchUps.add({ kind: 'delta', schedule: period });
   // The interval is computed for each poll, because the fleet grows as its clusters are registered.
   const pollMs = (): number =>
@@ -110,8 +110,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
-      // If the stream has grown since the previous request, there are certainly new events. The uploader's position has to be read only if
-      // the stream has not grown.
+      // If the event stream has grown since the previous delta was requested, there are certainly new events. Only if it has not grown is
+      // it necessary to read how far the uploader has got.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
       if (failing) logger.info('The state of the event stream is readable again');

@@ -12,7 +12,7 @@ export interface StreamState {
   messages?: number;
   /** The size limit of the stream. Capture pauses when it is reached. */
   bytesMax?: number;
-  /** When its newest message was stored. */
+  /** When the newest message of the stream was stored. */
   storedAt?: string;
 }
 
@@ -29,14 +29,14 @@ export function dueDelta(
 /** The sizes of the newest full snapshot (the base) and of the deltas after it. */
 export interface ChainGrowth {
   deltaBytes: number;
-  /** Bytes of the base; undefined when there is none yet. */
+  /** The size of the newest full snapshot in bytes, or undefined if there is none yet. */
   fullBytes: number | undefined;
 }
 
 /**
- * Returns whether a chain of deltas needs a new full snapshot, because a long chain slows restores down. The deltas must exceed both the
- * absolute limit and the limit relative to the snapshot's size. With only one limit, a small busy cluster or a large quiet cluster would
- * get full snapshots too often.
+ * Returns whether the deltas since the last full snapshot are so large that a new full snapshot is needed to keep restores fast. The deltas
+ * must exceed both an absolute limit and a limit relative to the snapshot's size. With only one limit, a small busy cluster or a large
+ * quiet cluster would get full snapshots too often.
  */
 export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: number; deltaRatio: number }): boolean {
   if (growth.fullBytes === undefined) return false;
@@ -77,15 +77,15 @@ function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number
 }
 
 /**
- * The time allowed for a rolling upgrade. An upgrade replaces schedulers and workers together. A retry waits this long, so that the task
- * does not go to a worker that has not been replaced yet.
+ * The time allowed for a rolling upgrade, which replaces schedulers and workers together. A newly started scheduler waits this long before
+ * it retries a task that exceeded a pod's resource limit. The task could otherwise go to a worker that has not been replaced yet.
  */
 const ROLLOUT_MS = 60_000;
 
 /**
  * Returns when a failed task is requested again. A task that exceeded a pod's resource limit is a special case, because it keeps failing
- * until the database shrinks or the limit is raised. The Helm chart restarts the schedulers when the limit changes. If this scheduler
- * started (`startMs`) after the failure, the limit may therefore have been raised.
+ * until the database shrinks or the limit is raised. The Helm chart restarts the schedulers when the limit changes. A scheduler that
+ * started (`startMs`) after the failure therefore retries the task shortly after starting, in case the limit was raised.
  */
 export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
   const failedMs = Date.parse(failed.finishedAt);
@@ -97,15 +97,16 @@ export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, co
 export interface GcState {
   lastFullMs: number | undefined;
   lastGcMs: number | undefined;
-  /** Whether the last run left objects for a later run. See `leavesWork`. */
+  /** Whether the last garbage collection left objects for a later run. See `leavesWork`. */
   leftWork?: boolean;
 }
 
 /**
- * Returns whether a garbage collection is due. It is due after each new full snapshot, because only a full snapshot makes older objects
- * obsolete. It also runs every `sweepEveryMs`, to remove leftovers of interrupted uploads. Objects that the previous run could not delete
- * are retried after `retryAfterMs`. This retry is needed because backups are not deleted while they are being read. A job that reads them
- * after every full snapshot would otherwise block their deletion for ever.
+ * Returns whether a garbage collection is due. It is due in three cases:
+ * - After each new full snapshot, because only a full snapshot makes older objects obsolete.
+ * - Every `sweepEveryMs`, to remove leftovers of interrupted uploads.
+ * - After `retryAfterMs`, if the previous run could not delete some objects. Backups are not deleted while they are being read. Without
+ *   this retry, a job that reads them after every full snapshot would block their deletion for ever.
  */
 export function gcIsDue(
   state: GcState,
@@ -185,8 +186,10 @@ const routineGcSchema = z.object({
 
 /**
  * Returns how long to wait before the next garbage collection. The pause applies if the previous run marked objects for deletion, and none
- * of them was a full snapshot. Merged deltas expire continuously, so every run leaves work for the next run. Each run lists the whole
- * repository. The pause therefore grows with the size of the repository, which keeps the cost of the listings constant.
+ * of them was a full snapshot.
+ *
+ * Small deltas expire continuously once they have been merged, so every run leaves work for the next run. Each run lists the whole
+ * repository. The pause grows with the size of the repository, so that the cost of these listings stays constant.
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   const run = routineGcSchema.safeParse(summary).data;

@@ -25,7 +25,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
     if (bytes !== undefined) metrics.bytes.set({ cluster, kind: stored }, bytes);
     if (revision !== undefined) metrics.revision.set({ cluster, kind: stored }, revision);
   }
-  // A start is a point at which capture began or resumed. `LossMetrics` decides which of them are gaps.
+  // Each entry of `startsOf` is a point at which the capture of etcd's changes began or resumed. `LossMetrics` decides which of these
+  // points are gaps in the backups.
   for (const { cause: reported } of startsOf(result)) {
     const cause = START_CAUSES.find((one) => one === reported);
     if (cause !== undefined && cause !== 'gap') metrics.started.set({ cluster, cause }, atSeconds);

@@ -36,7 +36,10 @@ export async function dispatchTick(
   );
 }
 
-/** Returns a function that gives this cluster's delay after each tick, which spreads the tasks of a fleet. */
+/**
+ * Returns a function that gives the delay between a scheduled time and the request of this cluster's task. The delay keeps the clusters of
+ * a fleet from all starting their tasks at once.
+ */
 export function createJitter(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
   const { spec, settings, clock, fleetSize } = options;
   const next = schedule.next(clock.now());

@@ -19,7 +19,10 @@ interface StoredFull {
 }
 
 interface ClusterLosses {
-  /** The jumps that cannot be classified until the next full snapshot. */
+  /**
+   * The jumps in etcd's revision numbers that are not classified yet. Only the next full snapshot shows whether a jump is a gap or a
+   * restore.
+   */
   jumps: Jump[];
   newestFull?: StoredFull;
   /**

@@ -1,8 +1,9 @@
 import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
 /**
- * After the encryption recipients change to a given set, a second change to that same set is ignored for this long. Two uploaders with
- * different recipient files would make the recipients alternate. Without this pause, almost every delta would then trigger a full snapshot.
+ * The minimum time between two changes to the same set of encryption recipients that each trigger a full snapshot. If two uploaders have
+ * different recipient files, the recipients alternate between two sets. Without this limit, almost every delta would then trigger a full
+ * snapshot.
  */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 

@@ -26,7 +26,10 @@ export interface RecurringJob {
   onReadError?: (error: unknown) => void;
 }
 
-/** The minimum delay before a garbage collection retries objects that it could not delete. A longer grace period replaces this delay. */
+/**
+ * The minimum delay before a garbage collection retries objects that it could not delete. If the retention grace period is longer, it is
+ * used as the delay instead.
+ */
 const GC_AGAIN_MS_MIN = 60_000;
 /** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
 const FIRST_FULL_MS = 20_000;
@@ -52,8 +55,8 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 /**
- * Returns the time up to which a job's work is done. That is normally the time at which its newest successful task ended. The task's
- * scheduled time is used instead in two cases: if it is later than that end, or if another task has failed since.
+ * Returns the time up to which a job's work is done. That is normally the time at which the job's newest successful task ended. The
+ * scheduled time of that task is used instead in two cases: if it is later than the task's end, or if another task has failed since.
  */
 function doneUntilMs(last: LastDone | undefined): number | undefined {
   const times = [last?.tick, last?.ok === true ? last.finishedAt : undefined].filter((time) => time !== undefined);
@@ -98,8 +101,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
     schedule: parseSchedule(spec.proof.schedule, spec.timezone),
     async coveredUntilMs(last) {
       if (last?.tick !== undefined) {
-        // A scheduled test restore also makes up for the scheduled times that passed while it ran. A verification that a user requested
-        // does not, because it may have checked less.
+        // A scheduled test restore also counts for the scheduled times that passed while it was running. A verification that a user
+        // requested does not count for them, because it may have checked less.
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
         return isScheduled ? doneUntilMs(last) : Date.parse(last.tick);
       }
@@ -163,8 +166,8 @@ function copyJob(
         ...(['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
         port.lastDone('copy', spec.name, destination),
       ]);
-      // An off-site copy always has work once backups exist. Pins and encryption keys can change in the store without any task reporting
-      // it.
+      // Always run the copy task for an off-site copy once backups exist. Pins and encryption keys must be copied too, and they can change
+      // in the store without any task reporting it.
       if (replica) return doneUntilMs(full) !== undefined || delta?.ok === true;
       const state = {
         lastFullMs: doneUntilMs(full),

@@ -3,9 +3,9 @@ import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
 
 /**
- * Updates the metrics of the last backups and test restores from the repository. The task history alone is not enough. It does not include
- * the work of other hosts, and it is lost with the state directory. However, a new task appears in the history before the repository is
- * read again, so each metric takes the later of the two times.
+ * Updates the metrics of the last backups and test restores from the repository. The task history also sets these metrics, but it does not
+ * include the work of other hosts, and it is lost with the state directory. On the other hand, a new task appears in the history before the
+ * repository is read again. Each metric therefore takes the later of the times from the two sources.
  */
 export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last: LastStored): void {
   for (const kind of STORED_KINDS) {

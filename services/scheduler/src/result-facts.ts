@@ -9,12 +9,12 @@ export interface StartFact {
   cause: string;
   timeline?: number | undefined;
   revision?: number | undefined;
-  /** The last revision that was captured before this start. */
+  /** The last revision that was captured before capture resumed at this point. */
   after?: number | undefined;
   compacted?: number | undefined;
 }
 
-/** Returns the start events, such as forks and gaps, that a delta task has recorded. */
+/** Returns the points at which capture began or resumed, such as after a gap or a diverged history, as a delta task has recorded them. */
 export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
   if (kind !== 'delta' || !ok) return [];
   return recordsOf(summary['starts']).flatMap(({ cause, timeline, revision, after, compacted }) =>

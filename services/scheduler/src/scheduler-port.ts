@@ -26,7 +26,7 @@ export interface SchedulerPort {
   /** Returns whether a task of this kind is queued or running for the cluster. */
   isQueued(kind: TaskKind, cluster: string, destination?: string): Promise<boolean>;
   streamState(cluster: string): Promise<StreamState>;
-  /** Returns whether the uploader's recorded position has reached the stream's last message in `state`, so that no delta is needed. */
+  /** Returns whether the uploader service has processed the event stream up to the last message in `state`, so that no delta is needed. */
   isRecorded(cluster: string, state: StreamState): Promise<boolean>;
 }
 
@@ -51,12 +51,12 @@ export function busPort(bus: Bus): SchedulerPort {
     },
     async isRecorded(cluster, { headSequence, storedAt = '' }) {
       const cached = recordedHeads.get(cluster);
-      // Skip the read of the uploader's position if the stream's last message is unchanged. That is the usual case, because most clusters
-      // are idle.
+      // Do not read how far the uploader has got if the stream's last message is unchanged and already known to be uploaded. That is the
+      // usual case, because most clusters are idle.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const stored = await recorded.get(positionKey(cluster));
-      // The same sequence with a different timestamp means that NATS lost its last messages and reused the number. If the uploader's
-      // position is unchanged, it still refers to the lost message.
+      // The same sequence number with a different timestamp means that NATS lost its last messages and reused the number. If the uploader
+      // has recorded no progress since, its record still refers to the lost message, and the new message is not uploaded.
       if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
       // Require equality instead of "at least". A NATS server that lost its newest messages reuses their sequence numbers, so the stream's
       // last sequence may be below the recorded one.

@@ -191,8 +191,8 @@ class SchedulerService implements Service {
       losses.clear();
       isCaughtUp = false;
     };
-    // Request no task for past results that are replayed from the history. If deltas had piled up then, a full snapshot has already
-    // followed.
+    // Request no task for past results that are replayed from the task history. If too many deltas had accumulated at that time, a full
+    // snapshot has already been taken since.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);

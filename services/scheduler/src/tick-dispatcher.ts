@@ -107,8 +107,8 @@ export class TickDispatcher {
   }
 
   /**
-   * Queues a task. Only `verify` needs a check for duplicates, because the queue accepts several `verify` tasks so that users can request
-   * them.
+   * Queues a task. For a `verify` task, it first checks whether one is already queued. The queue does that itself for other kinds, but
+   * accepts several `verify` tasks so that users can request them.
    */
   async #queue(task: TaskInput, messageId: string): Promise<DispatchOutcome> {
     if (task.kind === 'verify' && (await this.#port.isQueued(task.kind, task.cluster))) return 'busy';

@@ -12,9 +12,12 @@ const CLOCK_STEP_MS = 120_000;
 export interface TicksOptions {
   clock: Clock;
   signal: AbortSignal;
-  /** The time up to which ticks are already done. */
+  /** The scheduled times (ticks) up to this time are already done, and are not yielded. */
   afterMs: number;
-  /** Returns the delay that is added to each tick. It is called each time, because it depends on the size of the fleet. */
+  /**
+   * Returns the delay that is added to each scheduled time. It is called anew for each scheduled time, because the delay depends on the
+   * size of the fleet.
+   */
   delayMs?: () => number;
   /**
    * If true, scheduled times are repeated after any backward step of the clock. This is for work that does no harm when it is done twice.
@@ -45,7 +48,8 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
     const next = schedule.next(afterMs);
     if (next === undefined) return;
     try {
-      // This loop avoids a costly search of the cron schedule after each sleep.
+      // Repeat the short sleeps in this inner loop. Returning to the outer loop after each sleep would repeat the costly search of the cron
+      // schedule.
       for (let atMs = nowMs; ;) {
         await clock.sleep(Math.min(Math.max(next + delayMs() - atMs, 1), SLEEP_MS_MAX), signal);
         atMs = clock.now();

@@ -42,8 +42,9 @@ interface Batch {
 }
 
 /**
- * Queues the notifications of one channel, and sends them in order, with at most one call per interval. A channel is the webhook or the
- * command. `deliver` sends one-time events, and retries them itself. `offer` sends alerts, which the caller retries.
+ * Queues the notifications of one channel, and sends them in order, with at most one call per interval. There are two channels: the
+ * configured webhook, and the configured notification command. `deliver` sends one-time events, and retries them itself. `offer` sends
+ * alerts, which the caller retries.
  */
 export class ChannelQueue {
   readonly #name: string;
@@ -125,7 +126,7 @@ export class ChannelQueue {
   #enqueue<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
     const { clock, settings } = this.#options;
     const turn = this.#tail.then(async () => {
-      // The clock may have been set back since the last call.
+      // Use the monotonic clock, because the wall clock may have been set back since the last call.
       const pauseMs = settings.intervalMs - (monotonicMs(clock) - this.#lastCallMs);
       if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
       return await work();
@@ -194,8 +195,8 @@ function isPermanent(error: unknown): boolean {
 }
 
 /**
- * Returns the backoff after a receiver has reported a rate limit. Four such pauses are longer than the ten minutes for which DingTalk
- * blocks a bot.
+ * Returns the backoff after a receiver has reported a rate limit. DingTalk blocks a bot for ten minutes, and four of these pauses add up to
+ * more than that.
  */
 function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;

@@ -15,7 +15,10 @@ export interface ChatFormat {
   /** Escapes text, so that the chat does not interpret key names as mentions or links. */
   escape: (text: string) => string;
   request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
-  /** The fields in which a response with HTTP status 200 reports an error code, or 0 for success. Empty if the HTTP status is enough. */
+  /**
+   * The fields in which a response with HTTP status 200 reports its error code. The code 0 means success. The list is empty if the chat
+   * service reports errors only by the HTTP status.
+   */
   codeFields: readonly string[];
   /** Matches a response that has status 200 but reports a failure in its body. The capture group is the real HTTP status. */
   failure?: RegExp;

@@ -9,7 +9,7 @@ import type { ChatFormat } from './chat-formats.ts';
 const MESSAGES_MAX = 5;
 /** Every message has this prefix, because a bot can be configured to accept only messages with a keyword. */
 const PREFIX = '[etcd-ops] ';
-/** The bytes reserved for the line that counts the omitted events. */
+/** The bytes that a chat message reserves for its line with the number of omitted events. */
 const REST_BYTES = 120;
 
 /** Returns the chat messages for some events, each within the service's size limit. Deletions come first. */

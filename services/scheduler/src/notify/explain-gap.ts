@@ -9,9 +9,10 @@ export const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
- * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). To the watcher, a restore with
- * a revision bump looks the same as a compaction of revisions that it has missed. This function therefore waits for the next full snapshot.
- * The `origins` of that snapshot list the detected restores, each with the restored `revision` and the bumped revision `startsAt`.
+ * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). The watcher service cannot
+ * tell whether etcd was restored with a revision bump, or has compacted revisions that were never captured. This function therefore waits
+ * for the next full snapshot. The `origins` of that snapshot list the detected restores, each with the restored `revision` and the bumped
+ * revision `startsAt`.
  */
 export async function explainGap(
   event: LocalizedEvent,
@@ -42,7 +43,8 @@ export function findBump(
   origins: readonly Origin[],
   { after, before }: { after: number; before: number },
 ): Origin | undefined {
-  // A restore from a surviving member's data may hold revisions that were never captured, and those are a gap.
+  // The restored revision must not be above `after`. A restore from a surviving member's data can include later revisions that were never
+  // captured, and those revisions are still a gap in the backups.
   return origins.find(({ revision, startsAt }) => revision <= after && after < startsAt && startsAt <= before);
 }
 

@@ -39,7 +39,8 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   const { taskId, kind: taskKind, cluster, finishedAt: at, failure, attempt } = result;
   const base = { at, cluster, taskId, taskKind };
   if (!result.ok) {
-    // Send nothing for a repeated task. Its first failure was already reported, and the scheduler repeats the task until it succeeds.
+    // Send nothing if the task is a retry of a failed task. The first failure was already reported, and the scheduler keeps retrying until
+    // the task succeeds.
     if (isRepeatedTask(taskId)) return [];
     const text = {
       en: `The ${taskKind} task of ${cluster} failed after ${attempt} attempts.`,

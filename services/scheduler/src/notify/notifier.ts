@@ -24,7 +24,9 @@ const STANDBY_POLL_MS = 500;
  * default retries.
  */
 const ACK_WAIT_MS = 30 * 60_000;
-/** The maximum age of an event. Older events are not sent when notifications are switched on again. */
+/**
+ * The maximum age of an event that is still sent. Older events may be waiting in JetStream if notifications were switched off for a while.
+ */
 const AGE_MS_MAX = 86_400_000;
 
 export interface NotifierOptions {

@@ -62,8 +62,8 @@ export class Sender {
   /** Makes one delivery attempt with the events that `compose` builds just before the call. Returns whether the receiver accepted any. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // Every channel gets the same alerts, so count them in the metric for only one channel: the last in the list that works. If a command
-    // is configured, it is last in the list, and it gets the alerts ungrouped.
+    // Every channel gets the same alerts, so the metric counts them for only one channel, which is the last working channel in the list.
+    // That is the notification command if one is configured, and the command gets each alert separately instead of in groups.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

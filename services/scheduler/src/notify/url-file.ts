@@ -47,7 +47,8 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
       message: { en: `${path} contains no http or https URL`, zh: `${path} 中没有 http 或 https 的 URL` },
     });
   }
-  // The query of a URL may contain spaces. So on the URL's own line, only a second URL or a DingTalk secret is treated as extra text.
+  // A URL's query string may contain spaces, so a space does not end the URL. Further text on the URL's line counts as extra only if it is
+  // a second URL or a DingTalk secret.
   const extra = lines.find((line) => line !== found || /\s(?:https?:\/\/|SEC)/.test(line.value));
   if (extra !== undefined) {
     throw new AmbiguousUrlError(path, extra.number);

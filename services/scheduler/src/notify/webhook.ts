@@ -99,7 +99,8 @@ export class Webhook {
         body: JSON.stringify(body),
         signal: AbortSignal.any([signal, responseTimeout(this.#settings.timeoutMs)]),
       });
-      // Only a chat service's response body is required. For other receivers, the HTTP status decides if the body cannot be read.
+      // The response body is required only from a chat service. If another receiver's body cannot be read, the HTTP status alone decides
+      // whether the call succeeded.
       answer = await (chat === undefined ? readBodyStart(response).catch(() => '') : readBodyStart(response));
     } catch (error) {
       throw new DeliveryError(`The webhook does not respond: ${reasonOf(error)}`, true);
@@ -120,8 +121,8 @@ export class Webhook {
     if (!isWebPage(answer)) {
       return;
     }
-    // For these formats, log a warning and do not retry. Users write their own receivers for them, and a working receiver may answer with a
-    // web page. A retry would then send a duplicate.
+    // For the formats `json` and `slack`, only log a warning about the web page. Users write their own receivers for these formats, and
+    // such a receiver may answer with a web page although it works. A retry would then send a duplicate.
     if (this.#logger !== undefined && (format === 'json' || format === 'slack')) {
       this.#logger.warn({ channel: 'webhook' }, 'A receiver answers with a web page');
       return;
@@ -220,7 +221,8 @@ export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' 
 }
 
 /**
- * Returns a warning for each URL file whose lines had to be joined. An unusable file is not reported here, but when a delivery needs it.
+ * Returns a warning for each URL file in which the URL was wrapped over several lines. An unusable file is not reported here, but when a
+ * delivery needs it.
  */
 export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];

@@ -1,9 +1,9 @@
 import type { LoggedAlert } from '@etcd-ops/bus';
 
 /**
- * How long a chat message is delayed, so that it can report several clusters with the same problem at once. `oneCause` applies if the
- * problems share a cause, and equals Alertmanager's default `group_interval`. `alike` applies if the problems merely have the same text.
- * `alike` is shorter, because the problems may then be separate emergencies.
+ * How long a chat message is delayed, so that it can report several clusters with the same problem at once. The delay `oneCause` applies if
+ * the problems share a cause, and equals Alertmanager's default `group_interval`. The delay `alike` applies if the problems merely have the
+ * same text. It is shorter, because the problems may then be separate emergencies.
  */
 const GROUP_INTERVAL_MS = { oneCause: 300_000, alike: 60_000 };
 

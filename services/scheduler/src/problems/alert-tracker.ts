@@ -13,8 +13,8 @@ const CLEAR_MS = 15_000;
  */
 const REDUCED_MS = 300_000;
 /**
- * The tracker detects a jump of the wall clock (a step) by comparing it with the monotonic clock. Their difference must change by at least
- * this much. Smaller changes occur simply because the two clocks are read one after the other.
+ * The smallest jump of the wall clock (a step) that the tracker recognises. A jump is detected as a change in the difference between the
+ * wall clock and the monotonic clock. Smaller changes occur simply because the two clocks are read one after the other.
  */
 const CLOCK_STEP_MS_MIN = 1_000;
 const CLOCK_STEPS_KEPT = 8;
@@ -39,7 +39,7 @@ export class AlertTracker {
   #absentSinceMs = new Map<string, number>();
   #lastMs = 0;
   #wallAheadMs: number | undefined;
-  /** The most recent steps of the wall clock. A timestamp below `toMs` was taken before that step. */
+  /** The most recent jumps of the wall clock. A timestamp below a jump's `toMs` was taken before that jump. */
   #steps: { stepMs: number; toMs: number }[] = [];
 
   /**
@@ -109,9 +109,11 @@ export class AlertTracker {
       .reduce((one, other) => (other.scope.impact > one.scope.impact ? other : one));
     const { problem, scope } = worst;
     const [before, alert] = [this.#seen.get(key), this.#firing.get(key)];
-    // Restart the wait before firing if the problem has become more or less severe than its alert reported.
+    // An alert fires only after its problem has lasted for some time. Restart that wait if the problem has become more or less severe than
+    // its alert reported.
     const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
-    // The pending time also restarts if different members are affected, because a rolling restart takes down one member after the other.
+    // Also restart the wait before firing if different members are affected, because a rolling restart takes down one member after the
+    // other.
     const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
     // Measure an outage from the start time that the watcher reports, because a large fleet is observed only at long intervals.
     const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;

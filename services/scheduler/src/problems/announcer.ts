@@ -16,13 +16,13 @@ import { firingEvent, resolvedEvent, toLoggedAlert } from './problem-events.ts';
 import { isDueToFire, AlertTracker } from './alert-tracker.ts';
 
 /**
- * A process claims an alert before sending it. Other processes then leave the alert alone for this long. The time covers the default
- * interval between deliveries plus the timeout of one delivery.
+ * How long other processes leave an alert alone after one process has recorded that it is about to send the alert (a claim). The time
+ * covers the default interval between deliveries plus the timeout of one delivery.
  */
 const CLAIM_MS = 30_000;
 /**
- * How often the notification log is reloaded to see what other senders recorded. The interval is shorter while local changes have not yet
- * been written to the shared log.
+ * How often the log of sent alerts is reloaded, to see what other processes have sent. The interval is shorter while this process has
+ * changes that are not yet written to the shared log.
  */
 const RELOAD_MS = { shared: 300_000, unshared: 20_000 };
 /**
@@ -46,8 +46,10 @@ export interface AnnouncerOptions {
 
 /**
  * Reconciles the observed problems with the notification log. It fires new alerts, resolves old alerts, and sends notifications for both.
- * The log records each alert and the channels that have received it, and is shared with other senders. A sender claims an alert in the log
- * before sending it. An alert's *scope* is its severity and what it affects. If the scope grows, the alert is sent again.
+ *
+ * The log records each alert and the channels that have received it, and is shared by all processes that send alerts. Before a process
+ * sends an alert, it reserves (claims) the alert in the log. An alert's *scope* is its severity and what it affects. If the scope grows,
+ * the alert is sent again.
  */
 export class Announcer {
   readonly #options: AnnouncerOptions;
@@ -63,7 +65,10 @@ export class Announcer {
   readonly #calls = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
-  /** Set when the process is exiting. Alerts may then not be delayed for grouping, because there is no later chance to send them. */
+  /**
+   * Set when the process is exiting. Alerts are then sent without the usual delay for grouping, because there is no later chance to send
+   * them.
+   */
   #isLast = false;
 
   constructor(options: AnnouncerOptions) {
@@ -78,7 +83,10 @@ export class Announcer {
     for (const [key, { untilMs }] of this.#reported) if (monotonicMs(clock) > untilMs) this.#reported.delete(key);
   }
 
-  /** Records that an event has already reported this problem to these channels, so that its alert is not sent there again. */
+  /**
+   * Records that a one-time notification has already reported this problem to these channels, so that the problem's alert is not sent there
+   * too.
+   */
   noteEvent(finding: Finding, channels: readonly string[]): void {
     const untilMs =
       monotonicMs(this.#options.clock) + EVENT_MEMORY_MS['failure' in finding.problem.facts ? 'task' : 'repository'];
@@ -101,7 +109,7 @@ export class Announcer {
 
   /**
    * Records the changed alerts, and starts the deliveries that are due, without waiting for them.
-   * @param term Identifies this process's term as the active sender. If it is undefined, nothing is sent.
+   * @param term Identifies the period during which this process is the one that sends notifications. If it is undefined, nothing is sent.
    * @param isLast True if the process is exiting, so that pending alerts fire at once.
    */
   async step(term: unknown, signal: AbortSignal, isLast = false): Promise<void> {
@@ -147,8 +155,8 @@ export class Announcer {
   }
 
   /**
-   * Returns the channels to which an event has already reported the problem. An event that reported a less severe form of the problem is
-   * ignored.
+   * Returns the channels to which a one-time notification has already reported the problem. A notification that reported a less severe form
+   * of the problem is ignored.
    */
   #reportedTo(key: string, scope: Scope): readonly string[] {
     const reported = this.#reported.get(key);
@@ -171,7 +179,7 @@ export class Announcer {
       // Several clusters may have a problem with the same cause. When the alert of one cluster fires, the other pending alerts fire too.
       const joins = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
       if (!(isLast || reported.length > 0 || joins || isDueToFire(active))) continue;
-      // Skip an alert whose cause is already firing. Another sender may have recorded that cause just now.
+      // Skip an alert if the alert for its cause is already firing. Another sending process may have logged that alert just now.
       if (reported.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
       fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reported] });
     }

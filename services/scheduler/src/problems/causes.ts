@@ -48,9 +48,9 @@ export function causeKey(cluster: string | undefined, cause: string): string {
   return `${cluster ?? ''}/${cause}`;
 }
 /**
- * Returns the identity of an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. Both come from the problem's rule. The rule's
- * `group` joins related kinds of problem into one alert. Its `per` names a field of the problem, such as `destination`. Each value of that
- * field gets a separate alert.
+ * Returns the key that identifies an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. The group and the subject come from
+ * the rule for this kind of problem. The rule's `group` joins related kinds of problem into one alert. The rule's `per` names a field of
+ * the problem, such as `destination`. The value of that field is the subject, so each value gets a separate alert.
  */
 export function alertKey({ cluster, problem }: Finding): string {
   const { group = problem.id, per } = ruleOf(problem);

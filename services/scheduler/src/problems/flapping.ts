@@ -5,8 +5,8 @@ import type { Finding } from './observation.ts';
 /** The time window within which the durations of a recurring problem are added up. */
 const WINDOW_MS = 600_000;
 /**
- * The minimum total duration of a problem that is treated as flapping. The leader elections of a rolling restart take less time, and so do
- * two restarts of a single-member cluster.
+ * A recurring problem is treated as flapping only if its occurrences add up to at least this time. The leader elections of a rolling
+ * restart add up to less, and so do two restarts of a single-member cluster.
  */
 const TOTAL_MS_MIN = 60_000;
 const EPISODES_MIN = 3;
@@ -30,7 +30,7 @@ export class FlapDetector {
   readonly #series = new Map<string, Episode[]>();
   #nowMs: number | undefined;
 
-  /** @param findings The problems of an observation, one for each cause. */
+  /** @param findings The problems that one round of health checks has found, with one entry for each cause. */
   note(findings: readonly Finding[], nowMs: number): void {
     const previousMs = this.#nowMs ?? nowMs;
     this.#nowMs = nowMs;
@@ -71,7 +71,10 @@ export class FlapDetector {
     return new Set(unsettled.flat().map(({ key }) => key));
   }
 
-  /** Forgets the occurrences of resolved alerts, so that the next leader election does not fire a new alert. */
+  /**
+   * Forgets the past occurrences of problems whose alerts are resolved. Otherwise the next short outage, such as a leader election, would
+   * fire a new alert.
+   */
   forget(keys: ReadonlySet<string>): void {
     for (const [name, episodes] of this.#series) {
       if (episodes.some(({ key }) => keys.has(key))) this.#series.delete(name);

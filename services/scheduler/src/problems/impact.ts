@@ -28,8 +28,8 @@ export function problemScope(problem: HealthProblem): Scope {
 }
 
 /**
- * Returns the scope with which an alert was logged. Schedulers up to version 0.5 recorded no impact, so for their alerts it is derived from
- * the problem's id.
+ * Returns the severity (`impact`) and extent with which an alert was logged. Schedulers up to version 0.5 recorded no `impact`, so for
+ * their alerts it is derived from the problem's id.
  */
 export function alertScope({ id, impact = IMPACTS[id] ?? 0, extent }: LoggedAlert): Scope {
   return { impact, extent };

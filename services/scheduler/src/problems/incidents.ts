@@ -5,7 +5,10 @@ import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Incidents } from '../notify/pagerduty-events.ts';
 import { alertScope } from './impact.ts';
 
-/** How many earlier incident keys are kept. They are resolved again with each message, in case an earlier resolve event was lost. */
+/**
+ * How many earlier PagerDuty incident keys an alert keeps. Each message resolves those incidents again, in case an earlier resolve event
+ * was lost.
+ */
 const KEYS_KEPT = 5;
 
 /** Assigns an incident to each alert that starts firing or has become worse. `logged` has the earlier log entries of these alerts. */
@@ -42,7 +45,10 @@ function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: 
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }
 
-/** Records that the event of a failed task has opened an additional incident, which must be resolved together with the alert. */
+/**
+ * Records that the notification about a failed task has opened an additional PagerDuty incident, which must be resolved together with the
+ * alert.
+ */
 export function withIncidentOfEvent(alert: LoggedAlert): LoggedAlert {
   return keysOf(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...keysOf(alert)] };
 }

@@ -17,7 +17,8 @@ export function natsLog(bus: Bus): SharedLog {
     },
     async write(all) {
       const wanted = Map.groupBy(all, ({ cluster }) => noticesKey(cluster));
-      // The fleet's own entry is always written, so that an empty notification log can be distinguished from a lost log.
+      // Always write the entry for fleet-wide alerts, even if it is empty. An empty notification log can then be distinguished from a lost
+      // log.
       for (const key of new Set([noticesKey(undefined), ...wanted.keys(), ...stored.keys()])) {
         const alerts = wanted.get(key) ?? [];
         if (alerts.length === 0 && key !== noticesKey(undefined)) await records.delete(key);

@@ -19,9 +19,9 @@ export type Changes = Map<string, LoggedAlert | undefined>;
 const fileSchema = z.object({ notices: z.array(noticeSchema), unshared: z.array(z.string()) });
 
 /**
- * Records which alerts were sent to which channels. An alert may be about the shared storage itself, so a change takes effect locally
- * first, and is written to the shared storage later. Changes that are not yet written there are kept in a local file, so that they survive
- * a restart.
+ * Records which alerts were sent to which channels. The log is kept in storage that all sending processes share. That storage may itself be
+ * the subject of an alert, so a change takes effect locally first, and is written to the shared storage later. Until then, the change is
+ * kept in a local file, so that it survives a restart.
  */
 export class NotificationLog {
   readonly #shared: SharedLog | undefined;
@@ -57,7 +57,9 @@ export class NotificationLog {
     }
   }
 
-  /** Records completed deliveries. Unlike `change`, this also takes effect if another sender has written meanwhile. */
+  /**
+   * Records completed deliveries. Unlike the method `change`, this takes effect even if another process has written to the log meanwhile.
+   */
   async record(changes: Changes): Promise<void> {
     this.#alerts = changed(this.#alerts, changes);
     for (const key of changes.keys()) this.#unshared.add(key);

@@ -119,7 +119,7 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
 
 /**
  * Adds the problems of the most recent `etcd-ops apply`, which the restorer service reports. That service cannot report them if it runs
- * version 0.7, or has not searched the stores yet. Its reply then does not resolve their alerts.
+ * version 0.7, or has not searched the stores yet. In those two cases, firing alerts about `apply` are not resolved.
  */
 function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']): Observation {
   const isKnown: Record<string, boolean> = {
@@ -134,8 +134,8 @@ function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']
 }
 
 /**
- * Adds the problems of NATS nodes. The restorer service measures how long such a problem has lasted, and starts from zero after a restart.
- * That reset must not resolve the alert.
+ * Adds the problems of NATS nodes. The restorer service measures how long a node's problem has lasted, and starts again from zero after a
+ * restart. That reset must not resolve the node's alert.
  */
 export function withNodes(observation: Observation, nodes: FleetAnswer['degradedNodes']): Observation {
   const problems = judgeNodes(nodes, { isAlert: true });
@@ -147,7 +147,7 @@ export function withNodes(observation: Observation, nodes: FleetAnswer['degraded
   };
 }
 
-/** Returns an incomplete observation, which can fire alerts but resolves none. */
+/** Returns the result of an incomplete round of health checks. It can make alerts fire, but never resolves an alert. */
 export function partialObservation(findings: Finding[]): Observation {
   return { findings, wouldShow: () => false, isCurrent: false, clusters: 0 };
 }
@@ -182,7 +182,8 @@ export function judgeClusters(
     }
     known.set(cluster, knownSources(facts, problems, nowMs));
   }
-  // Keep sending heartbeats if the heartbeat is the only failing notification channel. Otherwise its recovery could never be noticed.
+  // Keep sending heartbeats if the heartbeat is the only failing notification channel. Otherwise etcd-ops could never notice that the
+  // heartbeat works again.
   const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
   const allowsCall = (own: Invariants): boolean =>
     isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);

@@ -25,7 +25,8 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
     ...(cluster === undefined ? {} : { cluster }),
     ...(group && { group }),
     id,
-    // Every outage is sent as critical. Even an unknown quorum stops capture, and no separate alert is sent for the stopped capture.
+    // Every etcd outage is sent as critical, including one where it is only unknown whether etcd has a quorum. Changes are not captured
+    // during any outage, and no separate alert reports that.
     severity: OUTAGE_IDS.includes(id) ? 'critical' : severity,
     message: message.slice(0, MESSAGE_LENGTH_MAX),
     command,

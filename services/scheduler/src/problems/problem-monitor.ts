@@ -34,15 +34,18 @@ import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
 
-/** The pause between two observations grows with the fleet, because each one reads the state of every cluster. */
+/**
+ * The pause between two rounds of health checks (observations). It grows with the fleet, because each round reads the state of every
+ * cluster.
+ */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
 /**
- * The longer pause between observations in a process that only serves the metrics. The Prometheus alert on those metrics waits for minutes
- * anyway.
+ * The longer pause between rounds of health checks in a process that only serves the metrics. The Prometheus alert on those metrics waits
+ * for minutes before it fires anyway.
  */
 const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
-/** How long a metrics scrape waits for a new observation. After this time, the scrape gets the previous observation. */
+/** How long a metrics scrape waits for a new round of health checks. After this time, the scrape gets the results of the previous round. */
 const SCRAPE_WAIT_MS = 2_000;
 /**
  * The grace period after a restart for tasks that failed before the restart. Users often restart after fixing the cause, so a task gets
@@ -58,8 +61,8 @@ export interface MonitorOptions {
   /** Observes the health of all clusters. With `confirm`, the stores are listed first. */
   observe: (confirm?: true) => Promise<Observation>;
   /**
-   * Returns a value that changes each time this process becomes the active sender. Returns undefined while another process is the active
-   * sender.
+   * Returns a value that changes each time this process becomes the one that sends notifications. Returns undefined while another process
+   * sends them.
    */
   term: () => unknown;
   notificationLog: NotificationLog;
@@ -162,7 +165,10 @@ export class ProblemMonitor {
     });
   }
 
-  /** Returns whether the event of a failed task is suppressed because an alert covers it. Nothing is suppressed if `on` lists `failure`. */
+  /**
+   * Returns whether the notification about a failed task is suppressed because an alert reports the same problem. Nothing is suppressed if
+   * the setting `on` lists `failure`.
+   */
   covers(finding: Finding): boolean {
     if (this.#options.settings?.on !== undefined || this.#cannotObserve || this.#announcer === undefined) return false;
     // Also suppress a failure if other clusters have the same cause. The failure persists until the task succeeds, so it is sent later,
@@ -188,7 +194,8 @@ export class ProblemMonitor {
         clock,
         signal,
       });
-    // The loops are separate, so that a slow receiver delays no observation. Observations are not awaited, because NATS may hang.
+    // Checking health and sending run in separate loops, so that a slow receiver does not delay the checks. The checks are not awaited,
+    // because NATS may hang.
     await Promise.all([
       repeat(async () => {
         if (monotonicMs(clock) - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
@@ -242,8 +249,9 @@ export class ProblemMonitor {
   }
 
   /**
-   * Passes the result of a health check (an observation) to the announcer, which sends the alerts. While a store is unreachable, its tasks
-   * wait instead of failing. A receiver that subscribes only to failed tasks would hear nothing, so it is sent the store's outage.
+   * Passes the result of a health check (an observation) to the announcer, which sends the alerts. A receiver that subscribes only to
+   * failed tasks is also sent the alert about an unreachable store. It would otherwise get no notification, because tasks wait instead of
+   * failing while their store is unreachable.
    */
   #announce(observation: Observation): void {
     const findings = observation.findings.filter(

@@ -8,8 +8,8 @@ import type { ProblemMonitor } from './problem-monitor.ts';
 
 const STEP_MS = 2_000;
 /**
- * The files that the notification settings name are checked once in this many iterations. A mistake in them is then reported before it
- * causes an alert to be lost.
+ * The notification settings refer to files, such as the file with the webhook URL. These files are checked once in this many iterations, so
+ * that a mistake in them is reported before it causes an alert to be lost.
  */
 const CHECK_STEPS = 5;
 /** A temporary failure is reported only after this time, because the receiver may be restarting. */
@@ -29,8 +29,9 @@ export async function publishDelivery(
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
-  // If alerts are disabled, do not record temporary failures. Only a successful delivery clears a recorded failure. Normally, the alert
-  // about the failing channel provides that delivery. Without alerts, the failure would remain until the next event is sent.
+  // If alerts are disabled, do not record a channel's temporary failures. A recorded failure is cleared only by a successful delivery. With
+  // alerts enabled, the alert about the failing channel is such a delivery. Without alerts, the failure would stay recorded until the next
+  // event happens to be sent.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
   let unusable: ProblemMonitor['heartbeatRefusals'] = [];

@@ -13,14 +13,14 @@ import type { SharedLog } from './notification-log.ts';
 const TIMEOUT_MS = 5_000;
 const BYTES_MAX = 1024 * 1024;
 /**
- * How many outdated records are kept. A process that has read an outdated record tries to write the next record number. That write must
- * fail, so the record with that number must still exist.
+ * How many outdated versions of the notification log are kept in the store. The versions are numbered. A process that has read an outdated
+ * version tries to create the version with the next number. That write must fail, which it does only if that version still exists.
  */
 const RECORDS_KEPT = 4;
 
 /**
- * Stores the notification log in the repository. Daemons with private NATS servers share no other storage. Each write is a conditional put
- * of the next numbered object, so only one of two concurrent writers succeeds.
+ * Stores the notification log in the repository, which is the only storage that daemons with private NATS servers share. Each write creates
+ * the next numbered object with a conditional put, so only one of two concurrent writes succeeds.
  */
 export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLog {
   let keys: string[] = [];

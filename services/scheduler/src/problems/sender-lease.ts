@@ -25,7 +25,7 @@ export class SenderLease {
 
   /**
    * @param standsBack Returns true if this scheduler should leave the lease to another scheduler. That is the case if the notification
-   * settings name a file that is missing here, but that the other scheduler has.
+   * settings name a file that only the other scheduler has.
    */
   constructor(bus: Bus, standsBack = (): boolean => false) {
     this.#standsBack = standsBack;
@@ -45,9 +45,9 @@ export class SenderLease {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
-      // After an error, the holder of the lease keeps sending. A scheduler that has never been able to read the lease also sends. The NATS
-      // permissions of version 0.4 do not allow a lease at all. All schedulers then send, but their shared JetStream consumer delivers each
-      // event to only one of them.
+      // Decide whether to send notifications although the lease could not be read or written. The holder of the lease keeps sending. A
+      // scheduler that has never been able to read the lease also sends. With the NATS permissions of version 0.4, no scheduler may use the
+      // lease. All schedulers then send, but their shared JetStream consumer delivers each event to only one of them.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#terms++;
