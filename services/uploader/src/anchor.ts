@@ -7,15 +7,19 @@ export interface HistoryAnchor {
   timeline: number;
   /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
-  /** The RevisionDigest of that revision's changes, or null if unknown. From an encrypted object, it comes in protected (sealed) form. */
+  /**
+   * The RevisionDigest of the changes in `revision`, or null if it is unknown. A digest that was read from an encrypted backup is in its
+   * protected (sealed) form.
+   */
   digest: string | null;
   clusterId: bigint | undefined;
 }
 
 /**
- * Returns the newest known point in a cluster's history. That is the watcher's last event in NATS or the last revision that the uploader
- * recorded, whichever is newer. The uploader's revision is newer if the stream has lost its last messages. The repository is also read if
- * NATS has neither value, or if no watcher keeps the values up to date. Returns undefined if nothing is recorded for the cluster.
+ * Returns the newest known point in a cluster's history, or undefined if nothing is recorded for the cluster. That point is the watcher
+ * service's last event in NATS or the last revision that the uploader recorded, whichever is newer. The uploader's revision is newer if the
+ * event stream has lost its last messages. The repository is also read if NATS has neither value, or if no watcher service keeps the values
+ * up to date.
  */
 export async function findAnchor(
   bus: Bus,
@@ -41,7 +45,7 @@ async function durableAnchor(bus: Bus, store: ObjectStore, cluster: string): Pro
   return { timeline, revision, digest, clusterId: await clusterIdOfTimeline(store, cluster, timeline) };
 }
 
-/** Returns the newer anchor, or the first one if both are equal. */
+/** Returns the newer of two points in a cluster's history, or the first argument if both are equal. */
 function newer(one: HistoryAnchor | undefined, other: HistoryAnchor | undefined): HistoryAnchor | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const isOther = one.timeline === other.timeline ? other.revision > one.revision : other.timeline > one.timeline;

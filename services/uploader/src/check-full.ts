@@ -18,8 +18,8 @@ export interface FullCheckOptions {
   runs: RunChecksums | undefined;
   cluster: string;
   /**
-   * The last revision that was backed up, with a digest of its rows. If the snapshot has different rows at that revision, its history has
-   * diverged.
+   * The last revision that was backed up, with a digest of that revision's changes. If the snapshot has different changes at that revision,
+   * its history has diverged from the backups.
    */
   anchor: HistoryAnchor | undefined;
   /** The revision that a linearizable read on the same member returned just before the snapshot. */
@@ -32,12 +32,13 @@ export interface FullCheckOptions {
 
 export interface CheckedFull {
   info: StoreInfo;
-  /** True if the snapshot's rows at the last captured revision were compared with the recorded digest. */
+  /** True if the snapshot's changes at the last captured revision were compared with the digest that was recorded for that revision. */
   compared: boolean;
 }
 
 /**
- * Verifies that a downloaded snapshot is an intact database, is recent enough, and belongs to the timeline under which it will be uploaded.
+ * Verifies that a downloaded snapshot is an intact database, and is recent enough. Also verifies that it belongs to the backup history
+ * (timeline) under which it will be uploaded.
  * @throws EtcdOpsError SPOOL_DAMAGED, BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (the snapshot is too old and must be taken again),
  * CLUSTER_FORKED.
  */
@@ -90,9 +91,11 @@ export function checkFullAgain(
   assertContainsAnchor(file, info, cluster, now);
 }
 
-/** Checks that the snapshot contains the recorded rows of the last captured revision. Returns false if no comparison was possible. */
+/**
+ * Checks that the snapshot has the same changes at the last captured revision as the backups. Returns false if no comparison was possible.
+ */
 function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
-  // Rows at or below the compaction revision may be missing.
+  // No comparison is possible at or below the compact revision, because compaction may have removed some of the revision's changes.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
   if (found === null) {

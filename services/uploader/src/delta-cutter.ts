@@ -18,26 +18,31 @@ import {
 export interface CutPosition {
   timeline: number;
   revision: Revision;
-  /** The RevisionDigest of the changes in `revision`, or null if unknown. From an encrypted delta, it comes in protected (sealed) form. */
+  /**
+   * The RevisionDigest of the changes in `revision`, or null if it is unknown. A digest that was read from an encrypted delta is in its
+   * protected (sealed) form.
+   */
   digest: string | null;
   /** The sequence of the last stream message that has been uploaded. */
   sequence: number;
 }
 
 export type CutStep =
-  /** A finished delta. The caller must upload it, then update the position, and then trim the stream. */
+  /**
+   * A finished delta. The caller must upload it, then record the new upload position, and then remove the uploaded events from the stream.
+   */
   | {
       kind: 'delta';
       key: string;
       delta: FinishedDelta;
       position: CutPosition;
       /**
-       * The sequence of the last stream message with key changes (rows). The messages after it, up to the position, hold only lease
+       * The sequence of the last stream message that has key changes (rows). Any later messages up to `position.sequence` hold only lease
        * records.
        */
       rowsSequence: number;
     }
-  /** Lease records that arrived after the last rows. They are uploaded in the same way as a delta. */
+  /** Lease records that arrived after the last key change. They are uploaded in the same way as a delta. */
   | { kind: 'leases'; key: string; object: LeaseObject; position: CutPosition }
   /**
    * A new history begins after a gap, a restore or the first start, and the previous history ends. `previous` is undefined for a cluster's
@@ -65,7 +70,7 @@ export interface CutOptions {
    * precedes it, if revisions are missing before it, or if it belongs to a diverged history (another timeline).
    */
   onUnanchored: (event: EventRead) => void;
-  /** Called for the rows that go into the next delta. They are valid only during the call. */
+  /** Called for the key changes (rows) that go into the next delta. The buffer of the rows is valid only during the call. */
   onRows?: (rows: RowBlock, fromRow: number, event: RowsRead) => void;
 }
 
@@ -81,7 +86,7 @@ export async function* cutDeltas(options: CutOptions): AsyncGenerator<CutStep> {
     if (event.kind === 'start') yield* cutter.start(event);
     else yield* cutter.rows(event);
     const bytes = event.kind === 'rows' ? event.rowBlock.length : 0;
-    // The event can be freed, because the delta object contains copies of its rows.
+    // The event's memory can be freed, because the delta object contains copies of the event's key changes.
     event.free?.();
     await yielder.tick(bytes);
   }
@@ -97,7 +102,7 @@ class DeltaCutter {
   #position: CutPosition | undefined;
   #encoder: DeltaEncoder | undefined;
   #rowsSequence = 0;
-  /** Lease records that arrived without rows. They go into the next delta, or into a separate object if no rows follow. */
+  /** Lease records that arrived without key changes. They go into the next delta, or into a separate object if no key change follows. */
   readonly #leases: RowsRead[] = [];
 
   constructor(options: CutOptions) {
@@ -150,7 +155,7 @@ class DeltaCutter {
     this.#rowsSequence = event.lastPartSequence;
   }
 
-  /** Completes the open object, if any. */
+  /** Completes the delta that is being built, if there is one. */
   *close(): Generator<CutStep> {
     if (this.#encoder === undefined || this.#position === undefined) return;
     const delta = this.#encoder.finish();

@@ -32,13 +32,16 @@ export interface DeltaTaskOptions {
   signal: AbortSignal;
 }
 
-/** Maximum number of start events that are listed in a task's history entry. The newest are kept. */
+/**
+ * A task's history entry lists the points at which capture began or resumed (start events). This is their maximum number, and the newest
+ * are kept.
+ */
 const STARTS_MAX = 16;
 /** How often this task may lose the race with another uploader to record the upload position. After that, the task returns to the queue. */
 const RACES_MAX = 20;
 /**
- * A task older than this is considered late, as after an outage of the store. While a task waits, no other delta task can be queued for its
- * cluster, so a late task must also upload the newer events.
+ * A delta task older than this is considered late, as after an outage of the store. A late task must also upload the events that arrived
+ * while it waited, because no other delta task could be queued for its cluster in that time.
  */
 const LATE_MS = 30_000;
 
@@ -48,7 +51,10 @@ export function flushTask(cluster: string, cutSequence: number, clock: Clock): D
   return { version: 1, id: randomUUID(), kind: 'delta', cause: 'flush', pool: 'any', cluster, cutSequence, createdAt };
 }
 
-/** Extends a late task to cover the whole stream, so that a fleet uploads its backlog in a single pass through the queue. */
+/**
+ * If a delta task has waited in the queue for a long time, extends it to cover the whole event stream. A fleet then uploads its backlog
+ * with one task per cluster.
+ */
 export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOptions): Promise<DeltaTask> {
   if (clock.now() - Date.parse(task.createdAt) < LATE_MS) {
     return task;
@@ -67,8 +73,8 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
   let before: Recorded | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readRecorded(task.cluster, options);
-    // An uploader always advances the position before it trims messages. If messages disappear while the position is unchanged, NATS must
-    // have lost them, and the loss is reported.
+    // An uploader always records a new upload position before it removes messages from the stream. If messages disappear while the position
+    // is unchanged, NATS must therefore have lost them, and the loss is reported.
     const alone = before !== undefined && recorded.revision === before.revision;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
@@ -83,10 +89,13 @@ interface DeltaSummary {
   deltas: string[];
   /** The number of lease records that were uploaded in separate objects. */
   leases: number;
-  /** The start events that this task processed. They are reported because users may need to be notified of a gap or a restore. */
+  /**
+   * The points at which capture began or resumed, as found by this task. They are reported because users may need to be notified of a gap
+   * or a restore.
+   */
   starts: { cause: string; timeline: number; revision: number; after?: number; compacted?: number }[];
   bytes: number;
-  /** The uncompressed size of the rows, which determines how much work a restore has to do. */
+  /** The uncompressed size of the uploaded changes, which determines how much work a restore has to do. */
   plainBytes: number;
   revision: number;
 }
@@ -153,8 +162,8 @@ async function cutOnce(
       const durable = await makeDurable(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
-      // Forget the cluster id when a new timeline begins, so that the next task reads it from the repository. The first record of a
-      // timeline's start is authoritative, and another uploader may have written that record.
+      // Forget the cluster id when a new backup history (timeline) begins, so that the next task reads the id from the repository. Another
+      // uploader may already have recorded the start of that timeline there, and the earliest record is authoritative.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
       revision = await savePosition(durable.step, { cluster, clusterId, revision, deltaKey }, options);
       if (revision === undefined) return 'overtaken';
@@ -162,8 +171,8 @@ async function cutOnce(
       const { sequence } = durable.step.position;
       await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? facts : undefined);
       noteStep(durable, cluster, summary, options);
-      // The object that was already in the store covers fewer events than this step. Start another pass, so that the remaining events go
-      // into the next object.
+      // The store already had an object under this name, and that object covers fewer events than the one just built. Start another pass
+      // over the stream, so that the remaining events go into the next object.
       if (durable.step.position.sequence !== step.position.sequence) return 'overtaken';
     }
     if (revision === recorded.revision && position !== undefined) {
@@ -215,8 +224,9 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
 }
 
 /**
- * Makes sure that `timeline.json` is written when etcd's history diverges and a new timeline begins. A full snapshot may begin the timeline
- * before its first delta exists. The timeline's `start` event then looks as if it had been handled, although the file is still missing.
+ * Makes sure that `timeline.json` is written when etcd's history diverges and a new backup history (timeline) begins. A full snapshot may
+ * begin the timeline before the timeline's first delta exists. Without this function, the timeline's `start` event would then be skipped as
+ * already handled, although the file is still missing.
  */
 async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
@@ -233,10 +243,11 @@ async function* withTimelineRecorded(
 }
 
 /**
- * Returns the stream sequence to record after a task that uploaded nothing, or undefined if the sequence is unchanged. The sequence moves
- * back if NATS has lost its newest messages. New events reuse the lost sequence numbers, and would otherwise appear to be uploaded already.
- * The sequence moves forward if the stream has duplicates of uploaded events. Those duplicates would otherwise trigger a task in every
- * delta period.
+ * Returns the stream sequence to record after a task that uploaded nothing, or undefined if the sequence is unchanged.
+ * - The sequence moves back if NATS has lost its newest messages. New events reuse the lost sequence numbers, and would otherwise appear to
+ *   be uploaded already.
+ * - The sequence moves forward if the stream has duplicates of uploaded events. Those duplicates would otherwise trigger a task in every
+ *   delta period.
  */
 function coveredSequence(
   recorded: number,
@@ -254,8 +265,9 @@ async function expectedNextEvent(
   store: ObjectStore,
 ): Promise<Expectation | undefined> {
   if (position === undefined) return undefined;
-  // Read the cluster id from the store only if needed, because this runs for every delta of every cluster. It is needed if the position was
-  // derived from the repository, and is in a later timeline than the recorded position.
+  // Read the cluster id from the store only if necessary, because this code runs for every delta of every cluster. It is necessary if the
+  // upload position was recovered from the repository, and belongs to a later backup history (timeline) than the position that NATS has
+  // recorded.
   const known = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
   const clusterId = known ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
   return clusterId === undefined

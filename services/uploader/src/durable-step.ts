@@ -13,7 +13,7 @@ export interface StepOptions {
 
 const RELEASED_BYTES = Buffer.alloc(0);
 
-/** Returns whether a start event begins a new timeline, which happens at the first backup and after etcd was restored. */
+/** Returns whether a start event begins a new backup history (timeline). That happens at the first backup, and after etcd was restored. */
 export function beginsTimeline({ cause }: StartEvent): boolean {
   return cause === 'first' || cause === 'fork';
 }
@@ -64,7 +64,8 @@ async function storeDelta(
     );
     return { step: { ...step, key }, storedBytes };
   }
-  // With `same-rows`, the existing object may be missing later lease records. The position then stops at the last message with rows.
+  // `same-rows` means that the store already had an object with the same key changes, which may be missing later lease records. The upload
+  // position then advances only to the last stream message with key changes.
   if (outcome !== 'same-rows') return { step, storedBytes };
   return { step: { ...step, position: { ...step.position, sequence: step.rowsSequence } }, storedBytes };
 }

@@ -41,9 +41,9 @@ export interface EdgeSummary {
 }
 
 /**
- * Runs the consistency check (called an edge proof in the code), which verifies that a new full snapshot has the same rows as the deltas
- * before it. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that restores take it into account. The
- * verdict `open` means that data for the comparison was missing, so the comparison is left to the next full snapshot.
+ * Runs the consistency check (called an edge proof in the code), which verifies that a new full snapshot has the same key versions as the
+ * deltas before it. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that restores take it into
+ * account. The verdict `open` means that data for the comparison was missing, so the comparison is left to the next full snapshot.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,
@@ -76,7 +76,8 @@ export async function proveEdgeOfFull(
         'EDGE PROOF FAILED: this full snapshot and the deltas before it hold different rows; see "A proof failed" in the operations guide',
       );
     } else if (record.isUnreadable === true) {
-      // An uploader may deliberately have no private key. Test restores compare these objects instead.
+      // An uploader may deliberately have no private key, so this is not a failure. The encrypted deltas are checked by test restores
+      // instead.
       logger.debug(facts, 'Encrypted deltas get no edge proof');
     } else if (verdict === 'open') {
       logger.warn({ ...facts, problem }, 'The edge proof of this full snapshot is undecided');

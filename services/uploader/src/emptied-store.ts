@@ -2,9 +2,9 @@ import type { LastDone } from '@etcd-ops/bus';
 import { manifestKey, readInventory, type ObjectStore } from '@etcd-ops/core';
 
 /**
- * Detects that all full snapshots have disappeared from a store since the previous snapshot was taken. If so, it returns the time of that
- * previous snapshot, which is added to the summary of the new snapshot. The restorer service reports such losses. If it has just started,
- * that summary is its only evidence.
+ * Detects that all full snapshots have disappeared from a store since the previous snapshot was taken. In that case, it returns the time of
+ * the previous snapshot, which is added to the task summary of the new snapshot. The restorer service reports lost backups. If that service
+ * started only after the loss, it can learn of the loss only from this summary.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findEmptiedStore(

@@ -17,11 +17,13 @@ import { randomBytes } from 'node:crypto';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 
 export interface FileDeltasOptions {
-  /** The path of the verified database file. It must not be compacted beyond `after`, so that it contains every later row. */
+  /**
+   * The path of the verified database file. It must not be compacted beyond the revision `after`, so that it contains every later change.
+   */
   path: string;
   /**
-   * The file's hash in lower-case hex. Each delta records an id for the source of its changes, and this hash provides that id. Deltas from
-   * the event stream use the watcher's epoch instead.
+   * The file's hash in lower-case hex. Each delta records an id for the source of its changes, and this hash provides that id. For deltas
+   * from the event stream, the watcher service provides the id (its epoch).
    */
   fileSha256: string;
   cluster: string;
@@ -29,7 +31,7 @@ export interface FileDeltasOptions {
   clusterId: bigint;
   /** The last captured revision. */
   after: Revision;
-  /** The start time of the snapshot. Every row in the file was written at or before this time. */
+  /** The start time of the snapshot. Every change in the file was made at or before this time. */
   beganMs: number;
   deltaObjectBytesMax: number;
   packing: Packing;
@@ -46,9 +48,9 @@ export interface StoredFileDeltas {
 }
 
 /**
- * Extracts the revisions that the watcher has missed from a full snapshot's database file, and uploads them as ordinary deltas. These
- * deltas have the same rows that a watch would have delivered, but cause no further load on etcd. The file contains no timestamps, so all
- * revisions get the snapshot's start time.
+ * Extracts the revisions that the watcher service has missed from a full snapshot's database file, and uploads them as ordinary deltas.
+ * These deltas have the same changes that a watch would have delivered, but cause no further load on etcd. The file contains no timestamps,
+ * so all revisions get the snapshot's start time.
  */
 export async function storeFileDeltas(options: FileDeltasOptions): Promise<StoredFileDeltas> {
   const { path, after, store, review, signal } = options;
@@ -81,7 +83,7 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     await yielder.tick(block.bytes.length);
     let from = 0;
     if (encoder.lastRevision > 0 && encoder.byteLength + block.bytes.length > options.deltaObjectBytesMax) {
-      // A revision is never split, so the remaining rows of the last revision go into the same object.
+      // A revision is never split between deltas, so the remaining changes of the last revision go into the same delta.
       from = block.firstRowAbove(encoder.lastRevision);
       add(encoder, block, 0, from);
       if (from < block.rowCount) {

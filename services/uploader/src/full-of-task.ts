@@ -23,8 +23,8 @@ export interface FullOfTask {
  * Finds an existing full snapshot that makes this task unnecessary. For example, an uploader may have uploaded the snapshot and then
  * crashed before reporting it. Each manifest records the id of its task, so the recent manifests are searched for this task's id.
  *
- * A task with `after` comes from a watcher that has fallen behind at that revision. The watcher may have sent its request just after a
- * suitable snapshot was uploaded, so any snapshot newer than `after` is accepted.
+ * If the task has the revision `after`, it was requested by a watcher service that has fallen behind at that revision. A suitable snapshot
+ * may have been uploaded just before that request, so every snapshot newer than `after` is accepted.
  */
 export async function findFullOfTask(
   { id, cluster, createdAt, after }: FullTask,

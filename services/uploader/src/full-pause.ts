@@ -5,8 +5,8 @@ import type { UploaderSettings } from './settings.ts';
 type Pauses = Pick<UploaderSettings, 'spoolFullBackoffMs' | 'taskBackoffMs'>;
 
 /**
- * The number of attempts for a full snapshot when disk space is short. The first attempt frees space by deleting cached snapshots from the
- * spool directory, and the second may run on another uploader.
+ * The number of attempts for a full snapshot when disk space is short. A second attempt can succeed for two reasons. The first attempt
+ * frees space by deleting cached snapshots from the spool directory, and the second attempt may run on another uploader.
  */
 const ATTEMPTS_WITHOUT_ROOM = 2;
 
@@ -17,9 +17,11 @@ export function fullBackoffMs(attempt: number, code: string, { spoolFullBackoffM
 }
 
 /**
- * Ends a task that repeatedly runs out of disk space, instead of retrying it. The scheduler requests the snapshot again later. A cluster
- * can have only one full snapshot in the queue, so a waiting task would block a snapshot that a recovery requests. The recovery's snapshot
- * is allowed to use more disk space, so it might succeed.
+ * Ends a full snapshot task that repeatedly runs out of disk space, instead of retrying it. The scheduler requests the snapshot again
+ * later.
+ *
+ * The task must not wait in the queue, because a cluster can have only one full snapshot task there. It would block a snapshot that
+ * `recover` requests, which is allowed to use more disk space and so might succeed.
  */
 export function endWithoutRoom(error: unknown, attempt: number, { spoolFullBackoffMs }: Pauses): unknown {
   if (!isOutOfSpace(error) || attempt < ATTEMPTS_WITHOUT_ROOM || spoolFullBackoffMs > 0) return error;

@@ -48,19 +48,20 @@ export interface FullTaskOptions extends SpoolFullOptions {
   identities?: (() => Promise<Identities | undefined>) | undefined;
   /** True for a one-off backup into a repository that another host writes to. This host's configuration is then not uploaded. */
   isGuest?: boolean | undefined;
-  /** Looks for accidental deletions in the revisions that `catchUp` extracts. */
+  /** Looks for accidental deletions in the revisions that the watcher service missed, and that `catchUp` extracts from the snapshot. */
   review?: DeletionReview | undefined;
 }
 
 /**
  * Takes a full snapshot: downloads it to the local spool directory, verifies it, and then uploads it. The manifest is written last, because
- * a snapshot without a manifest is not treated as a backup. The snapshot must contain the last revision that was backed up (the anchor). If
- * it does not, the cluster's history has diverged, as after a restore, and needs a new timeline. Two uploaders that run at the same time
- * create two snapshots.
+ * a snapshot without a manifest is not treated as a backup.
+ *
+ * The snapshot must contain the last revision that was backed up (the anchor). If it does not, the cluster's history has diverged, as after
+ * a restore, and the backups must begin a new numbered history (timeline). Two uploaders that run at the same time create two snapshots.
  */
 export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome> {
   const { spec, bus, store, logger } = options;
-  // A cluster without deltas has no watcher.
+  // If deltas are disabled for a cluster, the watcher service does not watch it.
   const isWatched = spec.snapshots.deltaPeriodMs > 0;
   const { signal } = options.context;
   // Read the last captured revision before taking the snapshot. The snapshot must then contain everything up to that revision.
@@ -94,7 +95,10 @@ interface FullHistory {
   isWatched: boolean;
   /** The last captured revision, which the snapshot must contain. */
   anchor?: HistoryAnchor | undefined;
-  /** The end of the old history. It is set if the snapshot begins a new timeline. */
+  /**
+   * The last backed-up revision of the old history. It is set if etcd's history has diverged, so that the snapshot begins a new history
+   * (timeline).
+   */
   forkedFrom?: HistoryAnchor;
 }
 
@@ -164,7 +168,7 @@ async function storeFull(
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);
   }
-  // Upload the missed deltas before the snapshot. Whenever the snapshot is visible in the store, all revisions before it are there too.
+  // Upload the deltas for the missed revisions first. Then the snapshot never appears in the store without the revisions before it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
@@ -214,8 +218,8 @@ function noteStored(
 }
 
 /**
- * Writes `cluster.json` and the record of a new timeline. A delta task usually records the timeline, but no delta task runs if deltas are
- * disabled.
+ * Writes `cluster.json`, and the record of a new backup history (timeline). A delta task usually writes the timeline's record, but no delta
+ * task runs if deltas are disabled.
  */
 async function recordBeginning(
   store: ObjectStore,
@@ -266,7 +270,10 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
   return Math.max(timeline, head?.newestTimeline ?? 0) + 1;
 }
 
-/** Uploads the revisions that the watcher missed as deltas. This happens only if the task is a catch-up, and the snapshot has them all. */
+/**
+ * Extracts the revisions that the watcher service missed from the snapshot, and uploads them as deltas. This happens only if the task was
+ * requested for that purpose (a catch-up), and if the snapshot contains all of those revisions.
+ */
 async function catchUp(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },

@@ -3,8 +3,8 @@ import { monotonicMs } from '@etcd-ops/core';
 /** Maximum age of a cached snapshot. After this time, taking a fresh snapshot is worth the load on etcd. */
 const KEPT_MS_MAX = 30 * 60_000;
 /**
- * The maximum number of cached snapshots. Without a limit, the snapshots of all clusters with one failing store could fill a fleet's spool
- * directory.
+ * The maximum number of snapshots that are kept after a failed upload. Without a limit, a failing store that many clusters share could fill
+ * a fleet's spool directory with their snapshots.
  */
 const KEPT_MAX = 3;
 const POLL_MS = 500;

@@ -46,7 +46,7 @@ export async function readFullBefore(
 
 /**
  * Compares a new full snapshot with the previous one, and reports if most keys are gone or the cluster id has changed.
- * @param restored Set if the cluster was restored from these backups in between. That explains a new cluster id.
+ * @param restored Set if the cluster was restored from its own backups between the two snapshots. A new cluster id is then expected.
  */
 export function findLoss(
   before: FullBefore,

@@ -12,7 +12,7 @@ export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: Se
     const { dbBytes } = await etcd.use(spec, { signal }, (cluster) => cluster.anyStatus({ signal }));
     return { ...estimate, bytes: dbBytes };
   } catch {
-    // The task itself will encounter the same error, and will report it.
+    // Ignore the error here. The full snapshot task will encounter the same error, and will report it.
     return { ...estimate, isSlow: true };
   }
 }

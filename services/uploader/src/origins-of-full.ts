@@ -27,7 +27,10 @@ export interface FoundOrigins {
   origins: Origin[] | undefined;
   /** The state from which the cluster was restored. It is set if this is the first full snapshot after the restore. */
   restored?: Origin | undefined;
-  /** The bumped revision at which the restored cluster began, if the restore did not begin a new timeline. */
+  /**
+   * The bumped revision at which the restored cluster began. It is set if the backups continue in the same history (timeline) after the
+   * restore.
+   */
   raisedTo?: number | undefined;
 }
 
@@ -42,10 +45,12 @@ interface OriginOptions {
 }
 
 /**
- * Detects from a new full snapshot that the cluster was restored, and finds the *origin*: the backed-up timeline and revision that was
- * restored. The search runs only on a new timeline or after a revision bump. It first compares rows, within a time limit, and then falls
- * back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when retention deletes the
- * timeline's first snapshot.
+ * Detects from a new full snapshot that the cluster was restored, and finds the *origin*, which is the backed-up state that was restored.
+ * An origin consists of a backup history (timeline) and a revision.
+ *
+ * The search runs only on a new timeline or after a revision bump. It first compares the snapshot's key versions with the backups, within a
+ * time limit, and then falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when
+ * retention deletes the timeline's first snapshot.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findOrigins(

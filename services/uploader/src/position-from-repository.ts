@@ -13,8 +13,10 @@ import type { CutPosition } from './delta-cutter.ts';
 /**
  * Derives the revision after which the next delta begins, when NATS has no record of how far uploads have got. Normally that is the
  * repository's newest revision (`head`). However, a full snapshot may be newer than the last delta. If the event stream still has the
- * revisions between the two, they are uploaded too, because the snapshot may not contain them. Returns undefined if the upload must begin
- * at the stream's start event. `sequence` is 0, because no message of the stream is known to be uploaded.
+ * revisions between the two, they are uploaded too, because the snapshot may not contain them.
+ *
+ * Returns undefined if the upload must begin at the stream's start event, which marks where capture began. The result's `sequence` is 0,
+ * because no message of the stream is known to be uploaded.
  */
 export async function positionFromRepository({
   bus,
@@ -35,7 +37,8 @@ export async function positionFromRepository({
   const last = farthest(deltas);
   if (last !== undefined && last.last >= head.revision) return atHead;
   const { first } = await connectStream(bus, cluster, head, { signal });
-  // A start event records the revision that its rows follow. Without a start event, rows are used from the first available revision.
+  // A start event records the revision after which capture began. If the stream has no start event, its changes are used from the first
+  // available revision.
   const from = first?.kind === 'start' ? 0 : (first?.first ?? Infinity) - 1;
   if (first === undefined || from > head.revision || (from > 0 && first.timeline !== head.timeline)) return atHead;
   if (from > (last?.last ?? 0)) return { ...atHead, revision: from, digest: null };

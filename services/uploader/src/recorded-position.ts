@@ -9,7 +9,10 @@ interface Recorder {
   clock: Clock;
 }
 
-/** The recorded upload position, and its revision in the KV bucket. `revision` is undefined if NATS has no position. */
+/**
+ * How far a cluster's events have been uploaded (the position), as recorded in NATS. `revision` is the KV revision of that record, and is
+ * undefined if NATS has no record.
+ */
 export interface Recorded {
   position: CutPosition | undefined;
   /** The id of the etcd cluster that the position belongs to. It is set only if `timeline.json` in the repository has the same id. */
@@ -32,7 +35,10 @@ export async function readRecorded(
   return { position: await positionFromRepository({ bus, store, cluster, signal }), revision: undefined };
 }
 
-/** Saves the position with a compare-and-set. Returns its new KV revision, or undefined if another process updated it first. */
+/**
+ * Records how far the events have been uploaded, with a compare-and-set. Returns the record's new KV revision, or undefined if another
+ * process updated the record first.
+ */
 export async function savePosition(
   step: CutStep,
   stored: {
@@ -65,7 +71,8 @@ export async function recordCovered(
 ): Promise<void> {
   const updatedAt = new Date(clock.now()).toISOString();
   const value: Position = { version: 1, ...position, ...recordedId(clusterId), sequence, updatedAt };
-  // Create the position if it is missing. After NATS has lost its data, nothing else recreates the position of an idle cluster.
+  // Create the record of the upload position if it is missing. After NATS has lost its data, nothing else recreates that record for an idle
+  // cluster.
   if (revision === undefined) await positions(bus).create(positionKey(cluster), value);
   else await positions(bus).update(positionKey(cluster), value, revision);
 }

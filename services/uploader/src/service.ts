@@ -32,8 +32,8 @@ export interface UploaderOptions extends UploaderSettings {
   /** Set for a one-off full snapshot into a repository that a daemon on another host writes to. */
   isGuest?: boolean;
   /**
-   * Loads the private keys of a cluster. It is set only in a process that has those keys anyway. The uploaders of a fleet get no private
-   * keys.
+   * Loads the private keys that decrypt a cluster's backups. It is set only in a process that already has those keys for another purpose.
+   * The uploaders of a fleet get no private keys.
    */
   identities?: (cluster: string) => Promise<Identities | undefined>;
 }
@@ -129,8 +129,8 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
-      // `keepSpec` saves the cluster's settings in the repository. A user may have set `allowStale` just for one emergency backup. With
-      // `allowStale`, the full snapshot task therefore decides whether the settings are saved.
+      // `keepSpec` saves the cluster's settings in the repository. If `allowStale` is set, the settings may be temporary, because a user
+      // may have set it for just one emergency backup. The full snapshot task then decides whether they are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
@@ -165,7 +165,7 @@ function createFullService(
     async handler(task, taskContext) {
       const spec = requireSpec(context, task.cluster);
       const store = await openStore(spec.store);
-      // Only a snapshot that an operator has requested may recreate a repository that has disappeared.
+      // Only a snapshot that a user has requested may recreate a repository that has disappeared.
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};

@@ -5,9 +5,12 @@ import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer, 
  * all writes if it has to defragment or grow its database file.
  */
 const STALL_MS = 20_000;
-/** I/O throttling pauses a snapshot only while the snapshot is on course to finish within this fraction of its timeout. */
+/** I/O throttling may pause the download of a snapshot only if the download is on course to finish within this fraction of its timeout. */
 const PACED_SHARE = 0.5;
-/** The fraction of a snapshot that is treated as already done when it starts. Without this, I/O throttling would not apply at first. */
+/**
+ * The fraction of a snapshot that counts as already downloaded at the start. Without it, a download would at first always seem behind
+ * schedule, and would not be throttled.
+ */
 const HEAD_START = 0.1;
 
 /**
@@ -37,8 +40,8 @@ export class SnapshotLimits implements Disposable {
   }
 
   /**
-   * Yields the snapshot's blocks, and measures how long the consumer takes for each. The etcd client detects an unresponsive member by
-   * itself.
+   * Yields the snapshot's blocks, and measures how long the consumer takes to process each block. The wait for etcd is not measured here,
+   * because the etcd client detects an unresponsive member by itself.
    */
   async *watch(blocks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const block of blocks) {

@@ -15,7 +15,7 @@ export interface SpooledSnapshot {
   /** Checksums of the bytes that etcd sent. The file is verified against them before it is uploaded. */
   runs: RunChecksums;
   /**
-   * The time at which the first block arrived, in milliseconds since the epoch. Every row in the file was written at or before this time.
+   * The time at which the first block arrived, in milliseconds since the epoch. Every change in the file was made at or before this time.
    */
   beganMs: number;
 }
@@ -68,7 +68,7 @@ async function copyAndHash(
     if (bytes === 0) beganMs = now();
     if (bytes + blob.length > bytesMax) throw tooLarge(path, bytes + blob.length, bytesMax);
     room?.take(blob.length);
-    // Writing and hashing run at the same time.
+    // Do not await the write yet, so that the block is hashed while it is being written.
     const written = writeFully(file, blob, bytes).catch((cause: unknown) => {
       throw spoolFailure(path, cause);
     });

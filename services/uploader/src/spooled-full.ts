@@ -79,7 +79,8 @@ export async function spoolFull(
   const { source, spooled } = await takeSnapshot(path, anchor, { ...options, onWritten });
   progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
   const { clusterId, headRevision, stale } = source;
-  // Skip the checksums here if the file is compressed or encrypted, because that step verifies them while it reads the file.
+  // Do not verify the download's checksums here if the file will be compressed or encrypted. That later step verifies them while it reads
+  // the file.
   const runs = packer === undefined ? spooled.runs : undefined;
   const checked = await checkFull({ path, runs, cluster: spec.name, anchor, headRevision, clusterId, stale, signal });
   const packed = await (packer?.finish(spooled.runs).catch((error: unknown) => {
@@ -101,8 +102,9 @@ export async function spoolFull(
 }
 
 /**
- * Returns whether a task may reuse the snapshot that an earlier task downloaded. Only a retry may do so, and only if deltas continue from
- * that snapshot. The scheduler retries a failed task under a new id. Any other task may need writes that happened after the snapshot.
+ * Returns whether a task may reuse the snapshot that an earlier task downloaded. Only a retry of the earlier task may do so, because any
+ * other task may need writes that happened after the snapshot. The scheduler gives such a retry a new task id. Reuse also requires that
+ * deltas continue from the snapshot.
  */
 function isRetry({ id, cause }: FullTask, { taskId }: SpooledFull, { spec, context }: SpoolFullOptions): boolean {
   return (

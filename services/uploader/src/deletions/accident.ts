@@ -30,14 +30,14 @@ export interface Accident
   awaitedKeys: string[];
   /** The API server's key prefix in etcd, usually `/registry`. */
   registry?: string;
-  /** The command that undoes the accident. It is set only if `undelete` is not the right command. */
+  /** The command that undoes the accidental deletion. It is set only if `undelete` is not the right command. */
   command?: string[];
   /** True if Kubernetes' garbage collector deleted the objects, because their owner was deleted. */
   isConsequence?: boolean;
 
   /**
-   * Identifies the API server through which the keys were deleted (`scope`), and when the most recent key was deleted. Both values are used
-   * to group later deletions with this one. The field is absent if the time is imprecise.
+   * The Kubernetes API server through which the keys were deleted (`scope`), and the time of the most recent of these deletions. Both
+   * values are used to group later deletions with this one. The field is absent if the time is imprecise.
    */
   span?: { scope: string; endMs: number };
 }

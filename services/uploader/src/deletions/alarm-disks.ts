@@ -4,17 +4,20 @@ import type { Disk, TrackedAlarm } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
-/** Maximum number of disks in a deletion alarm, which must fit into a NATS message. A disk is a claim and its PersistentVolume. */
+/**
+ * The maximum number of disks in a deletion alarm, because the alarm must fit into a NATS message. A disk is a PersistentVolumeClaim
+ * together with its PersistentVolume.
+ */
 export const DISKS_MAX = 100;
 /**
- * The placeholder for the volume name of an encrypted PersistentVolumeClaim. The volume's state cannot be checked, so only an undelete
- * resolves the alarm.
+ * The placeholder for the name of a PersistentVolume, used if the name cannot be read because the PersistentVolumeClaim is encrypted. The
+ * volume's state cannot be checked then, so only an undelete resolves the deletion alarm.
  */
 export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
 export interface DiskState {
-  /** True if the claim is bound to this volume again, and neither is being deleted. */
+  /** True if the PersistentVolumeClaim is bound to this PersistentVolume again, and neither is being deleted. */
   isBack: boolean;
   /**
    * The state of the volume. It is `safe` if it is not being erased, and `lost` if it is gone. It is `replaced` if it still exists, but the
@@ -68,7 +71,8 @@ export async function readDiskStates(
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;
     const isBeingDeleted = [claim, volume, namespace].some((one) => typeof one === 'object' && !isLiveObject(one));
-    // After a StatefulSet is scaled down, a terminating pod can own the claim. The claim will then be deleted with that pod.
+    // After a StatefulSet is scaled down, a terminating pod can own the PersistentVolumeClaim. Such a claim does not count as recovered,
+    // because it will be deleted with that pod.
     const isBack = claim !== undefined && !isReplaced && !isBeingDeleted && condemningPodOf(claim) === undefined;
     const { state, policy } = judgeVolume(volume, !isBack) ?? {};
     return { isBack, policy, now: state === 'endangered' ? undefined : isReplaced ? 'replaced' : 'safe' };

@@ -20,8 +20,8 @@ export interface ClusterReads {
 }
 
 /**
- * The total timeout for all etcd requests about one delta. The delta is already uploaded at that point, but the upload position is recorded
- * only after these requests.
+ * The total timeout for all etcd requests that examine the deletions in one delta. The delta is already uploaded at that point, but the
+ * uploader records its progress only after these requests.
  */
 const TIMEOUT_MS = 10_000;
 const FIRST_KEYS = 8;

@@ -14,8 +14,8 @@ import { standardObjectsOf } from './standard-objects.ts';
  */
 const POLL_UNTIL_MS = 7_000;
 /**
- * With encryption, a write can only be suspected of starting a deletion. It is checked in etcd only if it is at most this old. For an older
- * write, the delta already shows how the Kubernetes controller reacted.
+ * The maximum age of a write that is checked in etcd because it may have started a deletion. Encryption at rest hides whether a write has
+ * set a deletionTimestamp. An older write needs no check, because the delta already shows how the Kubernetes controller reacted to it.
  */
 const SUSPECT_AGE_MS_MAX = 10_000;
 /** The time within which the API server deletes the first custom resources of a deleted CRD, or sets their deletionTimestamp. */
@@ -38,8 +38,9 @@ interface ConfirmContext {
 export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmContext): Promise<HiddenMarks> {
   if (hidden.suspects.length === 0) return hidden;
   const nowMs = context.clock.now();
-  // Two kinds of suspect are checked. `sizesOf: 'answer'` means that a CRD's size changed as expected for a deletionTimestamp followed by
-  // the API server's status update. `isLikely` means that a namespace grew by no more than the size of a deletionTimestamp.
+  // Two kinds of write are suspicious enough to be checked. `sizesOf: 'answer'` means that a CRD's size changed twice in the expected way:
+  // first for a deletionTimestamp, and then for the API server's status update. `isLikely` means that a namespace grew by no more than the
+  // size of a deletionTimestamp.
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
     (isLikely &&

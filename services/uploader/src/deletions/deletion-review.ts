@@ -68,7 +68,8 @@ export interface ReviewOptions {
 }
 
 /**
- * Looks for deletions in the rows of a task, uploads summaries of them, and raises alarms. A failure of the review never fails a backup.
+ * Looks for deletions in the changes that a task has backed up, uploads summaries of the deletions, and raises alarms. A failure of this
+ * review never fails a backup.
  */
 export class DeletionReview {
   readonly #options: ReviewOptions;
@@ -82,7 +83,7 @@ export class DeletionReview {
     this.#scanner = new ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
-  /** Discards the collected rows that were not included in any delta. */
+  /** Discards the collected changes that were not included in any delta. */
   restart(): void {
     this.#scanner.take(0, 0, []);
     this.#times = [];
@@ -99,8 +100,8 @@ export class DeletionReview {
   }
 
   /**
-   * Reviews a delta for deletions. Call it after the delta is uploaded and before its position is recorded, so that the review is repeated
-   * after a crash.
+   * Reviews a delta for deletions. Call it after the delta is uploaded, but before the uploader records its progress. A crash during the
+   * review then causes the review to be repeated.
    */
   async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context } = this.#options;

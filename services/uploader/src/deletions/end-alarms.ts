@@ -17,8 +17,8 @@ import { AWAITED_MAX } from './join-accidents.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
 /**
- * The kinds of objects that an alarm waits for if encryption hides the objects' owners. The alarm is resolved when those objects exist
- * again. Objects of these kinds seldom have an owner, so an undelete restores them.
+ * The kinds of deleted objects that must exist again before an alarm is resolved, if encryption hides the objects' owners. Objects of these
+ * kinds seldom have an owner, so an undelete restores them.
  */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
@@ -68,7 +68,7 @@ export async function awaitContent(
 }
 
 function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKey }: ListedDeletion): boolean {
-  // No objects are added to an alarm that combines several deletions, because its undo command restores only one prefix.
+  // Do not add objects to an alarm that combines several deletions. The command that the alarm suggests restores only one key prefix.
   if (alarm.backAt !== undefined || alarm.timeline !== timeline || alarm.isSum === true) return false;
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
@@ -87,12 +87,16 @@ function isLasting(location: ObjectLocation): boolean {
   );
 }
 
-/** Removes the keys that a delta has recreated from the `awaited` lists, and resolves the alarms whose keys all exist again. */
+/**
+ * Each alarm has a list `awaited` of the keys that must exist again. This function removes the keys that a delta has recreated from these
+ * lists, and resolves the alarms whose keys all exist again.
+ */
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
 ): DeletionWatch['alarms'] {
-  // First check the keys of all alarms in one pass. An alarm is kept for a day, and very few deltas in that time recreate any of its keys.
+  // As a quick first check, compare the delta with the keys of all alarms in one pass. An alarm is kept for a day, and very few deltas in
+  // that time recreate any of its keys.
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
   const created = createdAmong(allAwaited, changes, 0);
   if (created.size === 0) return alarms;
@@ -113,8 +117,8 @@ export function noteUndeleted(
 }
 
 /**
- * Removes the recreated keys from an alarm's `awaited` list. When the list is empty, the alarm is resolved, unless it also tracks disks or
- * nodes.
+ * Removes recreated keys from `awaited`, an alarm's list of keys that must exist again. When the list is empty, the alarm is resolved,
+ * unless it also tracks PersistentVolumes or nodes.
  */
 export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => boolean, atMs: number): TrackedAlarm {
   const awaited = tracked.awaited.filter((hash) => !isBack(hash));
@@ -125,8 +129,8 @@ export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => bo
 }
 
 /**
- * Checks in the cluster whether the disks and nodes of an open alarm have been recovered. It is not enough that their keys exist again,
- * because a recreated claim may have a different volume, and a recreated node may be missing labels.
+ * Checks in the cluster whether the volumes and nodes of an open deletion alarm have been recovered. It is not enough that their keys exist
+ * again. A recreated PersistentVolumeClaim may have a different volume, and a recreated node may be missing labels.
  */
 export async function checkDisksAndNodes(
   tracked: TrackedAlarm,

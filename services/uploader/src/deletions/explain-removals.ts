@@ -106,7 +106,10 @@ function folderOf(key: string): string {
   return key.slice(0, end + 1);
 }
 
-/** Picks up to `KEYS_ASKED_MAX` keys to read, round-robin over the folders. Revisions that deleted the most keys come first. */
+/**
+ * Picks up to `KEYS_ASKED_MAX` deleted keys whose previous values are to be read. It takes them from each key prefix (folder) in turn,
+ * starting with the revisions that deleted the most keys.
+ */
 function sample(all: readonly Unexplained[]): Unexplained[] {
   const folders = [...Map.groupBy(all, ({ folder }) => folder).values()]
     .map((own) => own.toSorted((left, right) => right.events.length - left.events.length))
@@ -127,8 +130,8 @@ async function readWrites(
   { cluster, registries }: ExplainContext,
 ): Promise<Map<KeyEvent, KeyEvent>> {
   const writes = new Map<KeyEvent, KeyEvent>();
-  // Sort by revision, so that the oldest revisions share a request. One compacted revision fails the whole request, and this way few
-  // requests fail.
+  // Sort by revision, so that the oldest revisions are in the same request. A single compacted revision fails a whole request, so this
+  // order keeps the number of failed requests small.
   const newestFirst = events.toSorted((left, right) => right.revision - left.revision);
   for (let from = 0; from < newestFirst.length; from += KEYS_A_REQUEST) {
     const batch = newestFirst.slice(from, from + KEYS_A_REQUEST);
@@ -154,7 +157,10 @@ function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent
   return first.lease === last.lease ? first.lease : 0n;
 }
 
-/** Clears the lease of each write whose lease still exists, because such a key was deleted and did not expire. */
+/**
+ * Clears the lease from each key's last write if that lease still exists in etcd. A key with a live lease cannot have expired, so a client
+ * must have deleted it.
+ */
 async function forgetLiveLeases(
   plain: readonly Unexplained[],
   writes: ReadonlyMap<KeyEvent, KeyEvent>,
@@ -167,7 +173,7 @@ async function forgetLiveLeases(
   for (const { write } of writes.values()) if (live.has(write!.lease)) write!.lease = 0n;
 }
 
-/** Assumes that keys which were not read have expired, if all sampled keys in the same folder had a lease. */
+/** Assumes that the deleted keys outside the sample have expired, if all sampled keys under the same prefix (folder) had a lease. */
 function likelyExpiries(plain: readonly Unexplained[], writes: ReadonlyMap<KeyEvent, KeyEvent>): KeyEvent[] {
   return [...Map.groupBy(plain, ({ folder }) => folder).values()].flatMap((own) => {
     const read = own.flatMap((one) => leaseOf(one, writes) ?? []);

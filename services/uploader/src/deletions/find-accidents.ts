@@ -43,7 +43,7 @@ export interface AccidentContext {
   ownedKinds: ReadonlySet<string>;
   /** The keys of encrypted namespaces and CRDs whose deletion began earlier, but was detected only in this delta. */
   revealed: ReadonlySet<string>;
-  /** If only a sample of a very large deletion was kept, this says how many omitted keys each sampled key represents. */
+  /** Set if only a sample of the keys of a very large deletion was kept. It says how many omitted keys each sampled key stands for. */
   omitted: ChangeSummary['omitted'];
 }
 
@@ -91,7 +91,7 @@ class AccidentFinder {
   /** The deleted keys up to this revision were already evaluated when an earlier delta was checked. */
   readonly #judgedRevision: number;
   readonly #open: Map<string, OpenDeletion>;
-  /** The deletions that were still in progress at the end of the previous delta, by area. */
+  /** The deletions that were still in progress at the end of the previous delta, by namespace or top-level key prefix (`area`). */
   readonly #earlier: ReadonlyMap<string, OpenDeletion>;
   readonly #tallies: Map<string, Tally>;
   readonly #areasSeen = new Set<string>();
@@ -120,7 +120,8 @@ class AccidentFinder {
     );
     const { cluster, observedMs, youngAfter } = this.#context;
     const ignored = this.#ignored;
-    // This deletion may have begun in an earlier delta. Look that up, because the pods that used a volume claim may have been deleted then.
+    // Check whether this deletion began in an earlier delta. The pods that used a PersistentVolumeClaim may already have been deleted in
+    // that delta.
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
@@ -145,7 +146,10 @@ class AccidentFinder {
     return share ?? (container && this.#containerAccident(deletion, container));
   }
 
-  /** Reports the deletion of individual vital objects. `what` is `keys`, because etcd-ops 0.4 rejects unknown values in that field. */
+  /**
+   * Reports the deletion of objects that are important enough to raise an alarm individually. The alarm's field `what` gets the generic
+   * value `keys`, because etcd-ops 0.4 rejects values that it does not know.
+   */
   #vitalAccident({ id, revision, time, removals }: ListedDeletion, vital: readonly VitalLoss[]): Accident | undefined {
     if (vital.length === 0) return undefined;
     return {
@@ -188,7 +192,10 @@ class AccidentFinder {
     };
   }
 
-  /** Reports an uninstalled Helm release. `what` is `keys`, because schedulers of etcd-ops 0.3 reject unknown values in that field. */
+  /**
+   * Reports an uninstalled Helm release. The alarm's field `what` gets the generic value `keys`, because schedulers of etcd-ops 0.3 reject
+   * values that they do not know.
+   */
   #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,
@@ -250,7 +257,7 @@ class AccidentFinder {
     return open;
   }
 
-  /** Counts deleted keys, including the keys that a sample represents. */
+  /** Counts deleted keys. If only a sample of a large deletion was kept, the count includes the keys that were left out of the sample. */
   #count(removals: readonly SummaryRemoval[]): number {
     const { omitted } = this.#context;
     return removals.reduce((sum, { removal }) => sum + (omitted?.get(removal.key) ?? 0), removals.length);
@@ -279,8 +286,8 @@ class AccidentFinder {
     loss: Loss,
     { lastRevision, isOneTransaction }: { lastRevision: number; isOneTransaction: boolean },
   ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
-    // Allow more requests for a deletion in a single transaction. Frequent small deletions must not use up the requests that one large
-    // deletion needs.
+    // Allow more etcd requests if the keys were deleted in a single transaction. Otherwise frequent small deletions could use up the
+    // requests that are needed to measure one large deletion.
     if (++this.#counted > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
     const { cluster, settings } = this.#context;
     const [before, after] = await Promise.all([
@@ -312,8 +319,9 @@ class AccidentFinder {
 }
 
 /**
- * Returns the prefixes whose remaining keys must be counted in etcd. Prefixes that the newest deletion affected come first. Next in the
- * order is the number of deleted keys, highest first. If nested prefixes lost equally many keys, only the innermost is returned.
+ * Returns the prefixes whose remaining keys must be counted in etcd. Prefixes that the newest deletion affected come first. Apart from
+ * that, the prefixes are sorted by their number of deleted keys, highest first. If nested prefixes lost equally many keys, only the
+ * innermost is returned.
  */
 function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
   const due = (losses: { prefix: string; loss: Loss }[]) =>
@@ -347,8 +355,9 @@ function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]
 }
 
 /**
- * Returns the prefixes of a deleted key. For a Kubernetes object, these are the prefixes of its registry, kind and namespace. For any other
- * key, these are its parent paths. If the key has no parent path, its first word is used.
+ * Returns the prefixes of a deleted key. For a Kubernetes object, these are the API server's prefix (such as `/registry`), the prefix of
+ * the object's kind, and the prefix of its namespace. For any other key, these are its parent paths. If the key has no parent path, its
+ * first word is used.
  */
 function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
   if (object !== undefined) {

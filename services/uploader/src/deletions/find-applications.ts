@@ -26,8 +26,8 @@ interface Search {
 
 /**
  * Returns the objects whose deletion removes a whole application. These are GitOps resources, workloads that were deleted together with a
- * Service, and workloads whose deletion left their namespace without any. Objects that have already been recreated, as after `kubectl
- * replace --force`, are left out.
+ * Service, and the last workloads of a namespace. Objects that have already been recreated, as after `kubectl replace --force`, are left
+ * out.
  */
 export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const candidates = objects
@@ -62,9 +62,11 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
 }
 
 /**
- * Guesses whether an encrypted object was deleted because of its owner. One possible owner is a custom resource that was created before the
- * object and deleted just before it. Another is an ApplicationSet, which continues to exist when it deletes its Applications. Other GitOps
- * resources delete objects without owning them.
+ * Guesses whether an encrypted object was deleted because of its owner. Two kinds of owner are considered:
+ * - A custom resource that was created before the object, and deleted just before the object.
+ * - An ApplicationSet, which continues to exist when it deletes its Applications.
+ *
+ * Other GitOps resources are not considered, because they delete objects without owning them.
  */
 async function mayHaveOwner(
   { registry, location: { plural, namespace }, began, created }: VitalLoss,
@@ -86,8 +88,8 @@ function isWorkloadOrService({ kind }: ObjectLocation): boolean {
 }
 
 /**
- * Compares the namespace's workloads and Services before the deletion and now. It queries etcd, because part of the deletion may be in
- * another delta.
+ * Compares the namespace's current workloads and Services with those before the deletion. It queries etcd, because part of the deletion may
+ * be in another delta.
  */
 async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
   const { registry, location } = first!;

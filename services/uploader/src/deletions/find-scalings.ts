@@ -72,7 +72,10 @@ export async function findScalings(
   return accidents;
 }
 
-/** Returns the claims whose owner was set to a pod by these writes. Each result has the key of the claim's StatefulSet in `set`. */
+/**
+ * Returns the PersistentVolumeClaims that got a pod as their owner in these writes. The field `set` of each result is the key of the
+ * claim's StatefulSet.
+ */
 async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
   const owned = events
     .flatMap(({ key, revision, write }) => {

@@ -8,8 +8,10 @@ const COUNTED_MAX = 2;
 /**
  * Detects a `helm uninstall` that began after the revision `after`, and returns the deletion of its release record
  * (`sh.helm.release.v1.<name>.v<n>`). An upgrade also deletes old records, but only an uninstall updates the record before deleting it. For
- * an uninstall, the `began` revision is therefore lower than the `ended` revision. Encryption at rest hides that update and the record's
- * `uid`. With encryption, an uninstall is assumed if no record of the release remains.
+ * an uninstall, the deletion's first revision (`began`) is therefore lower than its last revision (`ended`).
+ *
+ * Encryption at rest hides that update and the record's `uid`. With encryption, an uninstall is assumed if no record of the release
+ * remains.
  */
 export async function findUninstall(
   removals: readonly SummaryRemoval[],

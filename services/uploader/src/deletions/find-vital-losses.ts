@@ -102,8 +102,9 @@ async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Pr
 }
 
 /**
- * Returns the claims whose deletion endangers data. Recently created claims that no pod mounts are skipped, because jobs leave such claims
- * behind. Claims that a pod owns are also skipped, because they are ephemeral or are reported by `findScalings`.
+ * Returns the PersistentVolumeClaims whose deletion endangers data. Recently created claims that no pod mounts are skipped, because jobs
+ * leave such claims behind. Claims that a pod owns are also skipped, because they are either ephemeral, or already reported by
+ * `findScalings`.
  */
 async function findEndangeredClaims(claims: readonly LossWithObject[], search: Search): Promise<VitalLoss[]> {
   const volumeOf = ({ key, object = {} }: LossWithObject): string =>
@@ -114,7 +115,7 @@ async function findEndangeredClaims(claims: readonly LossWithObject[], search: S
     claims.map(({ began }) => began - 1),
   );
   const endangered: VitalLoss[] = [];
-  // The claims of one deletion are all in one namespace, unless they were deleted together with their owner.
+  // The PersistentVolumeClaims of one deletion are all in the same namespace, unless they were deleted together with their owner.
   let mounted: ReadonlySet<string> | 'unknown' | undefined;
   for (const [index, one] of claims.entries()) {
     const [{ key, object, hasOwner }, volume] = [one, volumes[index]];
@@ -154,7 +155,8 @@ async function readMountedClaims(
 }
 
 /**
- * Returns the PersistentVolumes that were deleted while their claims still existed. Deleting a volume after its claim is normal clean-up.
+ * Returns the PersistentVolumes that were deleted while their PersistentVolumeClaims still existed. Deleting a volume after its claim is
+ * normal clean-up.
  */
 async function findBoundVolumes(
   volumes: readonly LossWithObject[],
@@ -173,8 +175,9 @@ async function findBoundVolumes(
 }
 
 /**
- * Returns whether all nodes were deleted. It compares with the number of nodes before the deletion. The current number would be misleading,
- * because finalizers keep deleted nodes for a while, and kubelets register their nodes again.
+ * Returns whether all Kubernetes nodes were deleted, by comparing the number of deleted nodes with the number of nodes before the deletion.
+ * Counting the remaining nodes would be misleading, because finalizers keep deleted nodes for a while, and kubelets register their nodes
+ * again.
  */
 async function checkAllNodesLost(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
   const [first] = nodes;

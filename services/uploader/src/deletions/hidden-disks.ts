@@ -19,8 +19,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
       revision: claim?.createRevision ?? began - 1,
     }));
     if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
-    // Treat a claim with a generated name as recently created, because its creation time is encrypted. Remove a StatefulSet's ordinal from
-    // the name first, because the ordinal would look generated.
+    // The creation time of the PersistentVolumeClaim is encrypted, so treat a claim with a generated name as recently created. Remove a
+    // StatefulSet's ordinal from the name first, because the ordinal would make the name look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
     endangered.push({ ...one, claim: key, isYoung });
   }
@@ -28,8 +28,8 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
 }
 
 /**
- * Returns the deleted PersistentVolumes of an encrypted cluster, if the cluster now has more claims than volumes. Normal clean-up never
- * leaves more claims than volumes, because a provisioner deletes a volume only after its claim.
+ * Returns the deleted PersistentVolumes of a cluster with encryption at rest, if the cluster now has more PersistentVolumeClaims than
+ * volumes. Normal clean-up never leaves more claims than volumes, because a provisioner deletes a volume only after its claim.
  */
 export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const last = volumes.reduce<VitalLoss | undefined>(
@@ -43,6 +43,7 @@ export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluste
     await count('persistentvolumes', last.began),
   ];
   if (claims === undefined || left === undefined) return [];
-  // If there were already fewer volumes than claims, some claims are pending, and the counts are inconclusive.
+  // If there were fewer PersistentVolumes than PersistentVolumeClaims even before the deletion, some claims are pending. The counts then
+  // prove nothing.
   return left < claims && left + volumes.length >= claims ? [...volumes] : [];
 }

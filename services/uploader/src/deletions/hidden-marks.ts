@@ -34,17 +34,19 @@ const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
 /**
- * A write to an encrypted namespace or CRD that may have set a deletionTimestamp. A write that sets it is called a mark. `isLikely` is set
- * if a namespace grew by at most the size of a mark, or if resources of a CRD were deleted right afterwards. For a CRD, `sizesOf` is `mark`
- * if its size changed as a mark would change it. It is `answer` if the next size change also matches the API server's status update.
+ * A write to an encrypted namespace or CRD that may have set a deletionTimestamp.
+ * - `isLikely` is set if a namespace grew by at most the size of a deletionTimestamp, or if resources of a CRD were deleted right after the
+ *   write.
+ * - `sizesOf` is `mark` if a CRD's size changed as it would for a deletionTimestamp. It is `answer` if the next size change also matches
+ *   the status update with which the API server responds.
  */
 export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
 type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
 
 export interface HiddenMarks {
-  /** Writes that turned out to be the beginning of a deletion. They may be older than the delta. */
+  /** The writes that turned out to have set a deletionTimestamp. They may be older than the current delta. */
   marks: Suspect[];
-  /** The writes that are neither confirmed nor ruled out yet. They are carried over to the next delta. */
+  /** The writes for which it is still unknown whether they set a deletionTimestamp. They are checked again with the next delta. */
   suspects: Suspect[];
 }
 
@@ -65,7 +67,7 @@ export function findHiddenMarks(
   const marked = new Set(terminating.map(({ key }) => key));
   const sizes = new Map(earlier.map(({ key, hiddenBytes }) => [key, hiddenBytes]));
   const marks: Suspect[] = [];
-  /** Maps the key prefix of each suspected CRD's resources to the key of that CRD. */
+  /** For each CRD that may be being deleted, maps the key prefix of its custom resources to the key of the CRD. */
   const folders = new Map(known.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
   const confirmMark = (suspect: Suspect): void => {
     marks.push(suspect);

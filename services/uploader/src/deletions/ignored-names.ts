@@ -21,7 +21,7 @@ export class IgnoredNames {
 
 /**
  * Matches a name against a glob pattern.
- * @param parts The text between the stars of a pattern.
+ * @param parts The pattern, split at each `*`.
  */
 function matches(name: string, parts: readonly string[]): boolean {
   if (parts.length === 1) return name === parts[0];

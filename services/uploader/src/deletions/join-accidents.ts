@@ -15,9 +15,9 @@ import { joinDisks } from './alarm-disks.ts';
 export const AWAITED_MAX = 512;
 
 /**
- * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one undo command covers both. The deletion must be
- * under the same API server (`scope`), and must closely follow the alarm's `last` deletion. The undo command groups deletions with
- * `groupAccidents`. This function is stricter, because it sees only the deletions that raise alarms.
+ * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one `undelete` command can reverse both. The
+ * deletion must have gone through the same API server (`scope`), and must closely follow the alarm's `last` deletion. That command groups
+ * deletions with `groupAccidents`. This function is stricter than `groupAccidents`, because it sees only the deletions that raise alarms.
  */
 export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
@@ -31,8 +31,8 @@ export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'la
 }
 
 /**
- * Adds another deletion of the same accident to an alarm. The alarm is named after the deletion with the highest severity (weight). A
- * deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
+ * Adds another deletion that belongs to the same mistake to an alarm. The alarm is named after the deletion with the highest severity
+ * (weight). A deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
  */
 export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   if (tracked.last?.id === accident.id) return tracked;
@@ -71,7 +71,7 @@ function awaitingAlso(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   };
 }
 
-/** Returns a copy of the alarm that counts one more deletion in its series. */
+/** Returns a copy of the alarm with its count of similar deletions increased by one. */
 export function withRepetition(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   const series = { count: (tracked.alarm.series?.count ?? 1) + 1, ignore: accident.pattern! };
   return { ...awaitingAlso(tracked, accident), alarm: { ...tracked.alarm, series } };

@@ -39,9 +39,9 @@ type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
 
 /**
  * Raises an alarm for each accident, which is a deletion that may be a mistake. It also pins the revision before the deletion, so that
- * retention keeps it. An accident joins an open alarm if it closely follows that alarm's deletion, or continues a series of similar names
- * such as `ci-*`. Accidents beyond the hourly limit are only counted, in `unreported`. The weight of an accident (light, usual or heavy) is
- * its severity.
+ * retention keeps that revision's backups. An accident is added to an open alarm instead if it closely follows that alarm's deletion, or
+ * continues a series of similar names such as `ci-*`. Accidents beyond the hourly limit of alarms are only counted, in `unreported`. The
+ * weight of an accident (light, usual or heavy) is its severity.
  * @param watch The detection state that is carried from delta to delta.
  */
 export async function raiseAlarms(
@@ -85,9 +85,9 @@ export async function raiseAlarms(
 }
 
 /**
- * Returns the alarm for a series of similar deletions that this suspicious deletion (accident) continues. An alarm is no longer shown once
- * a user has released its pin, which protected the backup from before the deletion. Only accidents with the severity `light` may be added
- * to a hidden alarm.
+ * Returns the alarm for a series of similar deletions, if this suspicious deletion (accident) continues that series. A user can hide an
+ * alarm by releasing its pin, which protects the backup from before the deletion. Only accidents with the severity `light` may be added to
+ * a hidden alarm.
  */
 async function findVisibleSeries(
   alarms: readonly TrackedAlarm[],
@@ -124,8 +124,9 @@ function addToExisting(
 }
 
 /**
- * Returns how many more alarms may be raised in this hour (`room`), and how many revisions alarms may pin against deletion. Earlier alarms
- * are not counted if they are less severe than the new alarm. Alarms with the severity `heavy` have no hourly limit.
+ * Returns two limits for a new alarm: how many more alarms may be raised in this hour (`room`), and how many revisions all alarms may
+ * protect from retention with pins. Earlier alarms do not count towards the hourly limit if they are less severe than the new alarm. Alarms
+ * with the severity `heavy` have no hourly limit.
  */
 function limitsFor(
   accident: Accident,

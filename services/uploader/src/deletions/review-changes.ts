@@ -24,8 +24,9 @@ import { noteEnds } from './join-accidents.ts';
 import { YOUNG_MS } from './read-objects.ts';
 
 /**
- * Limits for a run of consecutive deltas without deletions. One shared index (summary) records that they have none, and is uploaded when
- * the run reaches one of these limits. Until then, commands that list deletions have to scan those deltas.
+ * Limits on how many consecutive deltas without deletions share one summary. A summary is an index that lets commands list deletions
+ * without scanning the deltas. The shared summary is uploaded when one of these limits is reached. Until then, commands have to scan those
+ * deltas.
  */
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
@@ -49,7 +50,7 @@ export interface ReviewContext {
 export interface ReviewedDelta {
   timeline: number;
   changes: ChangeSummary;
-  /** The size of the delta's rows. */
+  /** The size of the changes in the delta. */
   bytes: number;
   observedMs: number;
 }
@@ -67,8 +68,8 @@ export interface Review {
 }
 
 /**
- * Returns the state of deletion detection at the start of a delta. After missed revisions (a gap) or a diverged history (a new timeline),
- * the state is reset, except for the alarms and registry prefixes.
+ * Returns the state of deletion detection at the start of a delta. The state is reset after missed revisions (a gap) or a diverged history
+ * (a new timeline). Only the alarms and the key prefixes of Kubernetes API servers are then kept.
  */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
@@ -172,8 +173,8 @@ function withoutExpiredEvents(
 }
 
 /**
- * Builds a placeholder event for a deletionTimestamp that is encrypted or was set in an earlier delta. Only `isBeingDeleted` has a real
- * value.
+ * Builds a placeholder event for a write that set a deletionTimestamp. It is used if the written value is encrypted, or if the write is in
+ * an earlier delta. Only the field `isBeingDeleted` has a real value.
  */
 function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEvent {
   const lifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: true };

@@ -52,8 +52,9 @@ export async function weighAccident(
   const key = `${registry}/namespaces/${namespaceName}`;
   const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
   const namespace = objectOf(stored);
-  // Do not treat an encrypted namespace with disks as recently created, because its alarm could then be merged with similar alarms into a
-  // series. The alarm for an encrypted volume claim usually stays open even after recovery, so merging would hide the next lost disk.
+  // Do not treat an encrypted namespace with PersistentVolumeClaims as recently created. Its alarm could otherwise be merged with similar
+  // alarms into one. The alarm for an encrypted claim usually stays open even after recovery, so the next lost disk would be added to that
+  // old alarm and go unnoticed.
   const isRecent =
     namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
@@ -114,7 +115,7 @@ async function readNodes(
   return nodes.length === 0 ? {} : { nodes };
 }
 
-/** Returns the common name pattern of recently created claims, because a CI pipeline may create a claim for each run. */
+/** Returns the common name pattern of recently created PersistentVolumeClaims, because a CI pipeline may create a claim for each run. */
 function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     vital.map(({ isYoung: isRecent, location: { kindPrefix, namespace, name } }) =>
@@ -125,7 +126,8 @@ function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'>
 }
 
 /**
- * Returns the namespace that recently created workloads share, as the name pattern of their alarm. A CI pipeline may recreate them per run.
+ * Returns a name pattern for the alarm about recently created workloads, which a CI pipeline may recreate for each run. The pattern is the
+ * namespace that the workloads share.
  */
 function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
