@@ -63,8 +63,8 @@ export class HealthMetrics {
 
 function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
   const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
-  // The poll does not compute hashes, so it may stay unknown whether the members have equal data. The gauge for diverged members is 0 if
-  // the revisions of all voting members agree.
+  // The periodic health poll requests no hashes, so it may stay unknown whether the members have equal data. The gauge for diverged members
+  // is set to 0 if all voting members report consistent revisions.
   const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',

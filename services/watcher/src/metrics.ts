@@ -5,8 +5,8 @@ export type CaptureMetrics = ReturnType<typeof createCaptureMetrics>;
 
 const labels = { cluster: 'cluster' } as const;
 /**
- * Makes a metric export zeros only for the clusters that this process captures. Other processes must not export any series for those
- * clusters.
+ * Makes a metric export zeros only for the clusters that this process captures. A process must not export any series for a cluster that
+ * another process captures.
  */
 const zeros = 'expected';
 

@@ -45,13 +45,17 @@ const UNOWNED_MS_MAX = 8_000;
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
 /**
- * For each cluster, the watcher regularly renews a record in the store that shows it as active (the writer record). This is the minimum
- * interval between any two of its renewals. With 333 clusters, each record is renewed every 5.6 minutes.
+ * For each cluster, the watcher regularly renews a record in the store that shows this daemon or fleet as active (the writer record). This
+ * is the minimum interval between two renewals, across all clusters of the watcher. With 333 clusters, each record is renewed every 5.6
+ * minutes.
  */
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
 const LATER_PERIOD_MS = 250;
-/** The minimum interval between any two of a watcher's checks for changed etcd users. With 333 clusters, each is checked every 7 s. */
+/**
+ * The minimum interval between two checks for changed etcd users, across all clusters of a watcher. With 333 clusters, each cluster is
+ * checked every 7 s.
+ */
 const AUTH_PACE_MS = 20;
 /** Minimum interval between two routine queries of a cluster's revision or members. A thousand clusters need one query every 11 ms. */
 const POLL_PACE_MS = 8;
@@ -186,8 +190,8 @@ async function manageWithoutDeltas(
 ): Promise<void> {
   const { spec, claim, fence, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
-  // Normally the highest-ranked watcher renews the record. If only some watchers can serve the cluster, the others try too, because the
-  // highest-ranked watcher may be unable to reach the store.
+  // Normally only the watcher that ranks first for this cluster renews the writer record in the store. If only some watchers can serve the
+  // cluster, all watchers try, because the first one may be unable to reach the store.
   const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
   await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, fence, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
@@ -253,9 +257,12 @@ function createOwnerKey(options: {
   cluster: string;
   watcher: string;
   now: () => number;
-  /** Returns the status of the capture, which is stored in the key at each renewal. */
+  /** Returns the status of the capture, which is stored in the cluster's ownership key at each renewal. */
   facts?: () => CaptureFacts | undefined;
-  /** Returns the key that a dead owner left behind. That key is replaced only if its KV revision has not changed in the meantime. */
+  /**
+   * Returns the ownership key that a dead watcher left behind. That key is replaced only if its KV revision has not changed in the
+   * meantime.
+   */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
   const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;

@@ -21,8 +21,9 @@ export function backlogNeedsGuard(version: string): boolean {
 }
 
 /**
- * Checks that a batch of past revisions cannot have lost delete events. `first` is the first revision of the batch. If the revision before
- * `first` is still readable, the compact revision was below `first` when etcd sent the batch, so the bug cannot have occurred.
+ * Checks that a batch of past revisions cannot have lost delete events. Some etcd versions lose them if the batch begins exactly at the
+ * compact revision. `first` is the first revision of the batch. If the revision before `first` is still readable, the compact revision was
+ * below `first` when etcd sent the batch, so nothing was lost.
  */
 export async function isBacklogWhole(
   member: { readAt(revision: Revision): Promise<'ok' | 'compacted'> },

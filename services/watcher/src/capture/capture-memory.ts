@@ -26,9 +26,9 @@ export class CaptureMemory {
   /** The lag that `status` reports. */
   readonly lag = new CaptureLag();
   readonly ttls = new TtlBacklog();
-  /** The last captured revision when the previous session ended, or 0 before the first session. */
+  /** The last captured revision when the previous attempt to watch the cluster ended, or 0 before the first attempt. */
   capturedRevision = 0;
-  /** The state of the NATS event stream when the previous session opened it. */
+  /** The state of the NATS event stream when the previous attempt to watch the cluster opened that stream. */
   stream: StreamConnection | undefined;
   /** The highest revision that etcd has reported in any response. */
   headRevision = 0;
@@ -71,12 +71,12 @@ export class CaptureMemory {
     this.#rowBytes += rowBytes;
   }
 
-  /** Sets the mean revision size recorded by other processes, for use until this process has seen enough rows itself. */
+  /** Sets the mean revision size that other processes have recorded. It is used until this process has seen enough changes itself. */
   hintRevisionBytes(mean: number | undefined): void {
     this.#revisionBytesHint = mean ?? this.#revisionBytesHint;
   }
 
-  /** The mean size of a revision's rows in bytes, or undefined if it is unknown. */
+  /** The mean size of one revision's changes in bytes, or undefined if it is unknown. */
   get revisionBytes(): number | undefined {
     if (this.#revisionCount < REVISIONS_SEEN_MIN) return this.#revisionBytesHint;
     return this.#rowBytes / this.#revisionCount;

@@ -19,9 +19,12 @@ import { WatchMemory } from './watch-memory.ts';
 
 export interface CaptureWatchOptions {
   member: EtcdMember;
-  /** The last captured revision. The watch requests this revision again, so that its rows show whether etcd still has the same history. */
+  /**
+   * The last captured revision. The watch requests this revision again, and compares its changes with the recorded ones to detect whether
+   * etcd's history has diverged.
+   */
   anchor: Revision;
-  /** The digest that was recorded for the rows of the revision `anchor`. */
+  /** The digest that was recorded for the changes in the last captured revision (`anchor`). */
   recorded: string | null;
   limits: FrameLimits;
   budget: MemoryBudget;
@@ -38,24 +41,27 @@ export interface CaptureWatchOptions {
 
 /**
  * The reason why the watcher cancelled a watch:
- * - `stalled`, `behind`: the watch was paused for too long or lags too far behind. The next session chooses how to catch up.
- * - `memory`: the cluster's event stream is full, and other clusters need the memory that the watch uses for its rows.
- * - `hole`: the event stream has lost messages. The next session resumes before the lost messages.
- * - `fragments`: the oversized response has arrived, so the next watch does not need fragmented responses.
+ * - `stalled`, `behind`: the watch was paused for too long or lags too far behind. The watcher chooses how to catch up when it reconnects.
+ * - `memory`: the cluster's event stream is full, and other clusters need the memory in which the watch buffers its changes.
+ * - `hole`: the event stream has lost messages. The next watch resumes before the lost messages.
+ * - `fragments`: the watch had turned on fragmentation for an oversized response. That response has arrived, so the next watch does not
+ *   need fragmentation.
  */
 export type CancelReason = 'stalled' | 'behind' | 'memory' | 'hole' | 'fragments';
 
 /**
- * One etcd watch on all keys. Each event becomes a row, and passes through three stages. `overlap` compares the first rows with the last
- * captured revision. `assembler` groups the rows into complete revisions. `gatherer` batches the revisions into frames, which are the
- * messages that are published to NATS.
+ * One etcd watch on all keys. Each event becomes a row, which is one version of a key as etcd stores it. The rows pass through three
+ * stages:
+ * 1. `overlap` compares the first rows with the last captured revision.
+ * 2. `assembler` groups the rows into complete revisions.
+ * 3. `gatherer` batches the revisions into frames, which are the messages that are published to NATS.
  */
 export class CaptureWatch implements WatchSink, Disposable {
   readonly member: EtcdMember;
   readonly overlap: OverlapCheck;
   readonly assembler: RevisionAssembler;
   readonly gatherer: FrameGatherer;
-  /** Resolves with the reason why the watch ended, and never rejects. Rows that the watch has already delivered remain available. */
+  /** Resolves with the reason why the watch ended, and never rejects. Changes that the watch has already delivered remain available. */
   readonly closed: Promise<WatchEnd>;
   readonly #leases: LeaseTracker;
   readonly #watch: Watch | SegmentedWatch;
@@ -70,7 +76,7 @@ export class CaptureWatch implements WatchSink, Disposable {
   #batchFirst = 0;
   #batchBegins = true;
   #end: WatchEnd | undefined;
-  /** The newest store revision that etcd reported. */
+  /** The newest revision of the cluster that etcd has reported in a response header. */
   headRevision = 0;
   rowBytes = 0;
 
@@ -133,8 +139,9 @@ export class CaptureWatch implements WatchSink, Disposable {
   }
 
   /**
-   * True if this watch should release its memory. That is the case if other clusters are waiting for memory, and a new watch could fetch
-   * the same rows again. Once etcd has ended the watch, the rows are kept, because etcd may no longer have them.
+   * True if this watch should discard its buffered changes to free memory. That is the case if other clusters are waiting for memory, and a
+   * new watch could fetch the same changes again. Once etcd has ended the watch, the changes are kept, because etcd may no longer have
+   * them.
    */
   get shouldYieldMemory(): boolean {
     return this.#buffers.delaysOthers && (this.#end === undefined || this.#givenUp !== undefined);
@@ -145,7 +152,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#watch.cancel();
   }
 
-  /** Cancels the watch, discards its rows and releases its memory. */
+  /** Cancels the watch, discards its buffered changes and releases its memory. */
   [Symbol.dispose](): void {
     this.cancel();
     this.gatherer.discard();
@@ -189,9 +196,9 @@ export class CaptureWatch implements WatchSink, Disposable {
 
   batch(complete: boolean, headerRevision: number): void {
     this.headRevision = Math.max(this.headRevision, headerRevision);
-    // Detect a batch of past revisions. A new revision arrives in a response of its own, whose header has that same revision. In a batch of
-    // past revisions, the header has etcd's current revision, which is higher. The rows of the last captured revision are left to
-    // `OverlapCheck`.
+    // Detect a batch of past revisions from the response header. For a new revision, etcd sends a separate response, whose header has that
+    // same revision. For a batch of past revisions, the header has etcd's current revision, which is higher. The changes of the last
+    // captured revision are not considered here, because `OverlapCheck` checks them.
     if (this.#batchFirst > 0 && headerRevision > this.#batchFirst) {
       this.#backlogs.push(Math.max(this.#batchFirst, this.overlap.anchor + 1));
     }

@@ -13,13 +13,16 @@ import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 const MIB = 1024 * 1024;
 /**
- * After this many captured bytes, the member's database size is sampled ahead of schedule. With samples this frequent, a restored database
- * exceeds the size of the member's database by less than 4 MB.
+ * After this many captured bytes, the member's database size is sampled ahead of schedule. A restore uses the samples to decide how much
+ * history to keep. With samples this frequent, a restored database is less than 4 MB larger than the member's database.
  */
 const SAMPLE_BYTES = MIB;
-/** Minimum interval between samples, however fast rows arrive. */
+/** The minimum interval between two samples of the database size, however fast changes arrive. */
 const SAMPLE_MS_MIN = 50;
-/** The lower and upper limit for two intervals. One is the sampling interval while changes arrive, and the other is the upload interval. */
+/**
+ * The lower and upper limit for the interval between two samples while changes arrive. The same limits apply to the interval between two
+ * uploads of samples.
+ */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
 /**
@@ -34,8 +37,8 @@ const FIRST_SAMPLE_MS = 5_000;
  */
 const GROWTH_SHARE = 0.1;
 /**
- * Timeout for the final sample, and for the final upload. It is short, because the session may be ending due to an outage of etcd or the
- * store.
+ * The timeout for taking and for uploading the final sample when a watch ends. It is short, because the watch may be ending due to an
+ * outage of etcd or the store.
  */
 const END_TIMEOUT_MS = 1_500;
 
@@ -82,7 +85,7 @@ export class FactsRecorder {
     this.#running = this.#run();
   }
 
-  /** Counts captured rows. */
+  /** Counts the bytes of captured changes. */
   published(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes >= SAMPLE_BYTES || (this.#isIdle && bytes > 0)) this.#wake.abort();
@@ -116,7 +119,8 @@ export class FactsRecorder {
       await this.#sample(signal);
       if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
       pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : nextBackoffMs(pauseMs, IDLE_MS_MAX);
-      // A cluster that is idle from the start uses the longest interval immediately. The jitter spreads the samples of many clusters.
+      // If the cluster has had no writes since the watch began, use the longest sampling interval immediately. The jitter keeps many
+      // clusters from being sampled at the same time.
       const isIdleFromStart = isFirst && !hadRows && this.#latest !== undefined && this.#pending.length === 0;
       if (isIdleFromStart) pauseMs = this.#periodMs + (IDLE_MS_MAX - this.#periodMs) * Math.random();
       if (hadRows) await clock.sleep(SAMPLE_MS_MIN, signal).catch(() => undefined);
@@ -138,7 +142,7 @@ export class FactsRecorder {
       if (before !== undefined && before !== this.#kept) this.#keep(before);
       this.#keep(sample);
     } catch (error) {
-      // The capture session already reports outages of etcd.
+      // Log at debug level only, because the code that watches the cluster already reports outages of etcd.
       logger.debug({ reason: describeError(error) }, 'Could not read the compact revision and size of the member');
     }
   }
@@ -161,7 +165,7 @@ export class FactsRecorder {
       await store.put(key, body, { ifAbsent: true, signal });
       this.#pending = [];
     } catch (error) {
-      // The uploader already reports outages of the store.
+      // Log at debug level only, because the uploader service already reports outages of the store.
       logger.debug({ reason: describeError(error) }, 'Could not store the compact revision and size of the member');
     }
   }

@@ -9,17 +9,17 @@ export interface Frame {
   rowBlock: Buffer;
   /** The time at which the watch delivered the revision `last`, in milliseconds since the epoch. */
   observedMs: number;
-  /** The time at which the frame's first revision was complete, as given by `performance.now()`. */
+  /** The time at which the first revision of this batch was complete, as given by `performance.now()`. */
   gatheredAtMs: number;
-  /** The RevisionDigest of the rows of the revision `last`. */
+  /** The RevisionDigest of the changes in the revision `last`. */
   digest: string | null;
   digestRows: number;
 }
 
 export interface FrameLimits {
-  /** The target size of a frame. A frame ends with the first revision that brings it to this size. */
+  /** The target size of one NATS message (a frame). A message ends with the first revision that brings it to this size. */
   frameBytesTarget: number;
-  /** The watch is paused when the buffered rows exceed this size, and resumes below half of it. A single revision may be larger. */
+  /** The watch is paused when the buffered changes exceed this size, and resumes below half of it. A single revision may be larger. */
   gatheredBytesMax: number;
 }
 
@@ -33,17 +33,17 @@ export class FrameGatherer implements RevisionTarget {
   readonly #onPressure: (pause: boolean) => void;
   readonly #closed: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
-  /** The first and last complete revision in the open frame, or 0 if the frame has no complete revision. */
+  /** The first and last complete revision in the NATS message that is being built, or 0 if it has no complete revision. */
   #first = 0;
   #last = 0;
   #lastRevisionRow = 0;
-  /** The index of the first row of the revision that is still incomplete, or -1 if there is none. */
+  /** The index of the first buffered change of the revision that is still incomplete, or -1 if no revision is incomplete. */
   #partRow = -1;
   #observedMs = 0;
   #discardedObservedMs: number | undefined;
   #gatheredAtMs = 0;
   #closedBytes = 0;
-  /** The size of the frame that has been taken for publishing, but is not yet acknowledged. */
+  /** The size of the batch of revisions that has been taken for publishing, but that NATS has not yet acknowledged. */
   #takenBytes = 0;
   #paused = false;
   #wake: (() => void) | undefined;
@@ -54,12 +54,12 @@ export class FrameGatherer implements RevisionTarget {
     this.#onPressure = options.onPressure;
   }
 
-  /** The size of the rows that are buffered in memory. */
+  /** The size of the changes that are buffered in memory. */
   get gatheredBytes(): number {
     return this.#closedBytes + this.#builder.byteLength;
   }
 
-  /** The size of all rows that NATS has not acknowledged, including the frame in flight. */
+  /** The size of all changes that NATS has not acknowledged, including those in the message in flight. */
   get unpublishedBytes(): number {
     return this.#takenBytes + this.#closedBytes + (this.#builder.rowCount > 0 ? this.#builder.byteLength : 0);
   }
@@ -72,7 +72,7 @@ export class FrameGatherer implements RevisionTarget {
     return this.#closed.length > 0 || (this.#last !== 0 && this.#partRow < 0);
   }
 
-  /** True when the frame has reached its target size. */
+  /** True when the NATS message that is being built has reached its target size. */
   get full(): boolean {
     return this.#closed.length > 0;
   }
@@ -101,7 +101,7 @@ export class FrameGatherer implements RevisionTarget {
     }
   }
 
-  /** Discards the rows of the incomplete revision, and keeps all complete revisions. */
+  /** Discards the changes of the incomplete revision, and keeps all complete revisions. */
   abandon(): void {
     if (this.#partRow < 0) return;
     const whole = this.#partRow;
@@ -118,7 +118,7 @@ export class FrameGatherer implements RevisionTarget {
     if (this.readable) this.wake();
   }
 
-  /** Returns the next frame, or undefined if no complete revision is buffered. */
+  /** Returns the next batch of revisions to publish, or undefined if no complete revision is buffered. */
   take(): Frame | undefined {
     if (this.#closed.length === 0 && this.readable) this.#close();
     const frame = this.#closed.shift();
@@ -131,12 +131,15 @@ export class FrameGatherer implements RevisionTarget {
     return frame;
   }
 
-  /** Records that NATS has acknowledged the most recently taken frame. */
+  /** Records that NATS has acknowledged the batch that `take` returned most recently. */
   acknowledged(): void {
     this.#takenBytes = 0;
   }
 
-  /** Discards all buffered rows. Call this only after the watch has ended, because later rows would leave a gap. */
+  /**
+   * Discards all buffered changes. Call this only after the watch has ended. Otherwise later changes would be published with a gap before
+   * them.
+   */
   discard(): void {
     this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
     for (const frame of this.#closed.splice(0)) freeBuffer(frame.rowBlock);
@@ -153,14 +156,20 @@ export class FrameGatherer implements RevisionTarget {
     this.#builder.freeIfEmpty();
   }
 
-  /** Resolves at the next call of `wake`. Check for available frames before calling it. Only one caller may wait at a time. */
+  /**
+   * Resolves at the next call of `wake`. Before calling it, check whether a batch of revisions is already available. Only one caller may
+   * wait at a time.
+   */
   wait(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
     });
   }
 
-  /** Resolves the pending `wait`. It is called when a frame is complete, or when the publisher must react to another event. */
+  /**
+   * Resolves the pending `wait`. It is called when a batch of revisions is ready to publish, or when the publisher must react to another
+   * event.
+   */
   wake(): void {
     const wake = this.#wake;
     this.#wake = undefined;
@@ -169,7 +178,7 @@ export class FrameGatherer implements RevisionTarget {
 
   #close(): void {
     const rowBlock = this.#builder.take();
-    // Parsing the block is cheap, and validates the order and format of its rows before they leave the process.
+    // Parse the encoded changes, which is cheap, to validate their order and format before they are published.
     const block = RowBlock.parse(rowBlock);
     const digest = new RevisionDigest();
     for (let row = this.#lastRevisionRow; row < block.rowCount; row++) digest.update(block.key(row), block.value(row));

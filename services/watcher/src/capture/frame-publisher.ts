@@ -12,8 +12,8 @@ import type { RevisionHole } from './revision-assembler.ts';
 import { LINGER_MS_DEFAULT } from '../settings.ts';
 
 /**
- * How many messages (frames) are sent at the short interval `lingerMs` when a burst of writes begins. All revisions in a frame share one
- * timestamp, so smaller frames keep the timestamps accurate.
+ * How many NATS messages are sent at the short interval `lingerMs` when a burst of writes begins. All revisions in one message share a
+ * timestamp, so smaller messages keep the timestamps accurate.
  */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
@@ -36,7 +36,7 @@ export type PublishEnd =
   | { kind: 'watch'; end: WatchEnd }
   | { kind: 'hole'; hole: RevisionHole }
   | { kind: 'given-up'; reason: CancelReason }
-  /** A compaction may have removed rows from a batch of past revisions. The next watch checks whether rows were lost. */
+  /** A compaction may have removed changes from a batch of past revisions. The next watch checks whether changes were lost. */
   | { kind: 'overtaken'; first: Revision };
 
 export interface PublisherOptions {
@@ -44,19 +44,19 @@ export interface PublisherOptions {
   telemetry: CaptureTelemetry;
   leases: LeaseTracker;
   trigger: DeltaTrigger;
-  /** Called with the size of each frame of rows that NATS has acknowledged. */
+  /** Called with the size of each batch of changes that NATS has acknowledged. */
   onRows?: (bytes: number) => void;
   leaseRecordsPerFrameMax: number;
-  /** The minimum interval between two frames. It does not apply while more than one frame is waiting to be published. */
+  /** The minimum interval between two NATS messages. It does not apply while more than one message is waiting to be published. */
   lingerMs: number;
-  /** The longer interval for sustained load, which applies after `BURST_FRAMES` frames. */
+  /** The longer interval between two NATS messages under sustained load. It applies after a burst of `BURST_FRAMES` messages. */
   busyLingerMs: number;
   /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
   clock: Clock;
   /**
-   * Aborted when this process will not connect to the cluster again. After the watch has ended, the publisher then still waits for the
-   * pending requests for lease TTLs.
+   * Aborted when this process will not connect to the cluster again. In that case, the publisher waits for the pending requests for lease
+   * TTLs after the watch has ended.
    */
   stopping?: AbortSignal;
   /**
@@ -64,7 +64,7 @@ export interface PublisherOptions {
    * @throws if publishing is not allowed.
    */
   admit?: () => Promise<void>;
-  /** Called before each frame. It throws if there is not enough disk space for the frame, which ends the watch. */
+  /** Called before each message is published. It throws if there is not enough disk space for the message, which ends the watch. */
   requireRoom?: (bytes: number) => Promise<void> | undefined;
   /** Called with the number of published lease records and their stream sequence. */
   onLeases?: (records: number, sequence: number) => void;
@@ -82,10 +82,12 @@ export interface PublishedPoint {
 }
 
 /**
- * Publishes the rows of a watch to NATS in frames. A frame is a batch of complete revisions, together with the lease TTLs that were fetched
- * since the previous frame. Only one frame is in flight at a time, and revisions that arrive meanwhile go into the next frame. The first
- * row after an idle period is sent immediately. Under steady load, each frame waits briefly for more rows, because one message costs the
- * sender and the receiver as much as a hundred rows.
+ * Publishes the changes (rows) of a watch to NATS in frames. A frame is one message with a batch of complete revisions, together with the
+ * lease TTLs that were fetched since the previous frame. Only one frame is in flight at a time, and revisions that arrive meanwhile go into
+ * the next frame.
+ *
+ * The first change after an idle period is sent immediately. Under steady load, each frame waits briefly for more changes, because one
+ * message costs the sender and the receiver as much as a hundred changes.
  */
 export class FramePublisher {
   readonly #options: PublisherOptions;
@@ -96,8 +98,9 @@ export class FramePublisher {
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
   /**
-   * A timestamp that detects sustained load, in the manner of a leaky bucket. Each published frame moves the timestamp forward by
-   * `busyLingerMs`. Once it is `BURST_FRAMES` times `busyLingerMs` ahead of the clock, frames are sent at the interval `busyLingerMs`.
+   * A timestamp that detects sustained load, in the manner of a leaky bucket. Each published message moves the timestamp forward by
+   * `busyLingerMs`. Once the timestamp is `BURST_FRAMES` times `busyLingerMs` ahead of the clock, messages are sent at the interval
+   * `busyLingerMs`.
    */
   #pacedMs = -Infinity;
   #isAdmitted = false;
@@ -113,7 +116,7 @@ export class FramePublisher {
   }
 
   /**
-   * Publishes frames until the watch has ended and NATS has acknowledged every complete revision that it delivered.
+   * Publishes the watch's changes until the watch has ended, and NATS has acknowledged every complete revision that the watch delivered.
    * @throws the errors of the event stream's writer.
    */
   async run(watch: CaptureWatch): Promise<PublishEnd> {
@@ -157,8 +160,8 @@ export class FramePublisher {
   }
 
   /**
-   * Releases all buffered rows, and waits until the stream has free space. Restarting the watch earlier would make etcd resend rows that
-   * cannot be published.
+   * Discards all buffered changes, and waits until the event stream has free space. Restarting the watch before that would make etcd resend
+   * changes that cannot be published yet.
    */
   async #yieldMemory(watch: CaptureWatch): Promise<PublishEnd> {
     const { writer, stopping: signal = this.#options.signal } = this.#options;
@@ -176,7 +179,7 @@ export class FramePublisher {
     const { busyLingerMs } = this.#options;
     const nowMs = performance.now();
     this.#takenAtMs = nowMs;
-    // A frame that has reached its target size is sent immediately, and must not increase the delay of later frames.
+    // A message that has reached its target size is sent immediately, and must not increase the delay of later messages.
     this.#pacedMs = Math.min(Math.max(this.#pacedMs, nowMs), nowMs + BURST_FRAMES * busyLingerMs) + busyLingerMs;
   }
 
@@ -210,7 +213,7 @@ export class FramePublisher {
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
       { signal: this.#publishSignal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
     );
-    // Free the rows now, because the message contains a copy and its acknowledgement may take a long time.
+    // Free the buffer of changes now. The NATS message contains a copy, and its acknowledgement may take a long time.
     freeBuffer(rowBlock);
     const { sequence } = await stored;
     this.#point = { timeline, clusterId, revision: last, digest, digestRows };
@@ -240,7 +243,7 @@ export class FramePublisher {
     );
   }
 
-  /** Returns a frame with an empty range of revisions, which carries only lease records. */
+  /** Returns the contents of a NATS message that has no revisions, and carries only lease records. */
   #frameWithoutRows(): Frame {
     const { revision, digest, digestRows } = this.#point;
     const rowBlock = new RowBlockBuilder().take();

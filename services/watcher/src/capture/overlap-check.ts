@@ -7,18 +7,18 @@ import {
   type Revision,
 } from '@etcd-ops/core';
 
-/** A summary of the rows that a watch delivered for one revision. */
+/** A summary of the changes that a watch delivered for one revision. */
 export interface RevisionMark {
-  /** The RevisionDigest of the rows, in lower-case hex. */
+  /** The RevisionDigest of the revision's changes, in lower-case hex. */
   digest: string;
   rowCount: number;
 }
 
 /**
- * The result of comparing the first rows of a watch with the last captured revision (the anchor):
- * - `same`: the anchor's rows match the recorded digest.
- * - `other`: the anchor's rows differ from the recorded digest.
- * - `missing`: a later revision arrived first, although rows were recorded for the anchor.
+ * The result of comparing the first events of a watch with the last captured revision, which the watch requests again:
+ * - `same`: the changes of that revision match the recorded digest.
+ * - `other`: the changes of that revision differ from the recorded digest.
+ * - `missing`: a later revision arrived first, although changes were recorded for that revision.
  * - `uncompared`: no digest was recorded, so nothing could be compared.
  */
 export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
@@ -26,8 +26,8 @@ export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
 /**
  * Detects that a cluster was restored since the last capture. A restore with the same cluster token keeps the cluster and member ids. A
  * watch from the next revision would therefore append the diverged history to the old history without any error. To prevent this, each
- * watch starts at the last captured revision, called the anchor. The anchor's rows are compared with the recorded digest, and are not
- * published again.
+ * watch starts at the last captured revision, called the anchor. The changes (rows) of that revision are compared with the recorded digest,
+ * and are not published again.
  */
 export class OverlapCheck {
   readonly anchor: Revision;
@@ -47,7 +47,7 @@ export class OverlapCheck {
     this.#recorded = recorded;
   }
 
-  /** Resolves when all rows of the last captured revision have arrived, or when a later revision arrives first. It may never resolve. */
+  /** Resolves when all changes of the last captured revision have arrived, or when a later revision arrives first. It may never resolve. */
   get settled(): Promise<OverlapOutcome> {
     return this.#settled.promise;
   }
@@ -56,12 +56,15 @@ export class OverlapCheck {
     return this.#outcome;
   }
 
-  /** The rows of the last captured revision as this watch delivered them, or null if the watch delivered no row of that revision. */
+  /** The changes of the last captured revision as this watch delivered them, or null if the watch delivered no event of that revision. */
   get seen(): RevisionMark | null {
     return this.#seen;
   }
 
-  /** Consumes a row that belongs to the last captured revision or an earlier one. Returns false if the row belongs to a later revision. */
+  /**
+   * Consumes a change that belongs to the last captured revision or an earlier one. Returns false if the change belongs to a later
+   * revision.
+   */
   takes(main: Revision, tombstone: boolean, value: ByteSlice): boolean {
     if (this.#outcome !== undefined) return false;
     if (main > this.anchor) {

@@ -1,6 +1,6 @@
 import type { ByteSlice, Revision } from '@etcd-ops/core';
 
-/** Receives the rows of each revision. `abandon` discards the rows of a revision that was never completed. */
+/** Receives the changes (rows) of each revision. `abandon` discards the changes of a revision that was never completed. */
 export interface RevisionTarget {
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void;
   completed(main: Revision): void;
@@ -14,8 +14,8 @@ export interface RevisionHole {
 }
 
 /**
- * Groups watch events into complete revisions, and checks that no revision is skipped. Each row gets a sub-revision, which is the position
- * of its event within the revision, counting puts and deletes across all fragments. A revision is complete when a later revision begins, or
+ * Groups watch events into complete revisions, and checks that no revision is skipped. Each event gets a sub-revision, which is its
+ * position within the revision, counting puts and deletes across all fragments. A revision is complete when a later revision begins, or
  * when a response ends without the `fragment` flag.
  */
 export class RevisionAssembler {
@@ -52,7 +52,7 @@ export class RevisionAssembler {
     if (complete) this.#complete();
   }
 
-  /** Discards the rows of an incomplete revision when the watch ends. */
+  /** Discards the changes of an incomplete revision when the watch ends. */
   cut(): void {
     if (this.#open !== 0) this.#target.abandon();
     this.#open = 0;
@@ -60,7 +60,7 @@ export class RevisionAssembler {
 
   #begin(main: Revision): boolean {
     if (this.#hole !== undefined) return false;
-    // A duplicate of an older event does not complete the open revision. Only an event of a later revision completes it.
+    // A duplicate of an older event does not complete the revision that is being assembled. Only an event of a later revision completes it.
     if (main <= this.#last || main < this.#open) {
       this.droppedCount++;
       return false;

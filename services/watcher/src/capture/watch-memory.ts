@@ -1,11 +1,14 @@
 import type { FrameGatherer } from './frame-gatherer.ts';
 import type { MemoryBudget, Reservation } from './memory-budget.ts';
 
-/** A watch may use this much memory without a reservation, so that capturing ordinary writes never waits for other clusters. */
+/**
+ * A watch may use this much memory without reserving it from the shared budget, so that capturing ordinary writes never waits for other
+ * clusters.
+ */
 const UNRESERVED_BYTES = 128 * 1024;
 /**
- * The extra memory for copies of rows. Rows are copied when a response is assembled, and again by the NATS client. By default, etcd accepts
- * values of up to 1.5 MiB.
+ * The extra memory for copies of keys and values. They are copied when a response is assembled, and again by the NATS client. By default,
+ * etcd accepts values of up to 1.5 MiB.
  */
 export const COPIES_BYTES_MAX = 4 * 2 ** 20;
 
@@ -13,9 +16,12 @@ export interface WatchMemoryOptions {
   budget: MemoryBudget;
   gatherer: FrameGatherer;
   gatheredBytesMax: number;
-  /** Returns the memory limit for buffered responses while past revisions are fetched in parallel segments. Otherwise it returns 0. */
+  /**
+   * Returns the memory limit for buffered responses while past revisions are fetched with several parallel watches (segments). At other
+   * times it returns 0.
+   */
   segmentsBytes: () => number;
-  /** Called with true when the watch pauses until NATS has acknowledged its rows, and with false when it resumes. */
+  /** Called with true when the watch pauses until NATS has acknowledged its buffered changes, and with false when it resumes. */
   onPressure: (paused: boolean) => void;
 }
 
@@ -29,7 +35,7 @@ export class WatchMemory implements Disposable {
   readonly #reservation: Reservation;
   /** The size of the response that is arriving, or that waits to be read. */
   #responseBytes = 0;
-  /** The callback that resumes reading. It is set while a response waits until this watch's buffered rows are published. */
+  /** The callback that resumes reading. It is set while a response has to wait until this watch's buffered changes are published. */
   #afterOwnRows: (() => void) | undefined;
   #isQueued = false;
 
@@ -59,7 +65,10 @@ export class WatchMemory implements Disposable {
     this.release();
   }
 
-  /** Stops waiting for memory, because the watch has ended. The memory of delivered rows stays reserved until they are published. */
+  /**
+   * Stops waiting for memory, because the watch has ended. The memory for the changes that it has delivered stays reserved until they are
+   * published.
+   */
   watchEnded(): void {
     if (this.#isQueued) this.#reservation[Symbol.dispose]();
     this.#isQueued = false;
@@ -112,7 +121,8 @@ export class WatchMemory implements Disposable {
 
   #neededBytes(): number {
     const { gatherer, gatheredBytesMax, segmentsBytes } = this.#options;
-    // Segments arrive in any order, so all their memory is reserved at once.
+    // When past revisions are fetched with parallel watches (segments), the responses arrive in any order. The memory for all of them is
+    // therefore reserved at once.
     if (segmentsBytes() > 0) return segmentsBytes() + gatheredBytesMax + COPIES_BYTES_MAX;
     const rowBytes = gatherer.unpublishedBytes + this.#responseBytes;
     if (rowBytes <= UNRESERVED_BYTES) return 0;

@@ -2,11 +2,14 @@ export interface FairShareOptions {
   clusters: () => number;
   watchers: () => number;
   /**
-   * The delay between releasing two clusters, which gives another watcher time to acquire the first cluster. It is shortened when many
-   * clusters must be released.
+   * The pause after this watcher releases a cluster, before it releases the next. The pause gives another watcher time to acquire the
+   * released cluster. It is shortened when many clusters must be released.
    */
   yieldPauseMs: number;
-  /** After a cluster has had no owner for this long, any watcher may acquire it, even if that exceeds the watcher's share. */
+  /**
+   * After a cluster has had no owner for this long, any watcher may acquire it, even a watcher that already owns its fair share of the
+   * clusters.
+   */
   unownedMsMax: number;
   /** Monotonic clock in milliseconds. */
   monotonicMs?: () => number;

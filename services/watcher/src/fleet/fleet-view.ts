@@ -40,7 +40,7 @@ export class FleetView {
     return this.#lastSeenMs.size;
   }
 
-  /** Resets the view for a new snapshot of the bucket. */
+  /** Resets the view before the whole KV bucket is read again. */
   begin(): void {
     this.#owners.clear();
     this.#freeSinceMs.clear();
@@ -48,7 +48,7 @@ export class FleetView {
     this.#echo = undefined;
   }
 
-  /** Marks the end of the bucket's initial snapshot, and restarts the heartbeat timeout of every known watcher. */
+  /** Marks that all existing keys of the KV bucket have been read, and restarts the heartbeat timeout of every known watcher. */
   settle(nowMs: number): void {
     for (const key of this.#lastSeenMs.keys()) this.#lastSeenMs.set(key, nowMs);
     this.#snapshotMs = nowMs;
@@ -137,7 +137,10 @@ export class FleetView {
     return this.#lastSeenMs.delete(watcher);
   }
 
-  /** Returns whether a watcher is gone. That includes an earlier process of this watcher, which may have left keys behind. */
+  /**
+   * Returns whether a watcher process is gone. An earlier process of this same watcher also counts as gone, and may have left KV keys
+   * behind.
+   */
   #isGone(watcher: string): boolean {
     return !this.#lastSeenMs.has(watcher);
   }

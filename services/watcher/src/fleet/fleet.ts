@@ -43,8 +43,8 @@ const HEARTBEAT_RETRY_MS = 250;
 const REOPEN_MS = 100;
 const REOPEN_MS_MAX = 1_000;
 /**
- * An owner key is treated as expired this long after its TTL has passed. The expiry must be computed, because NATS sends no event when a KV
- * key expires.
+ * The KV key that names a cluster's owner is treated as expired this long after its TTL has passed. The expiry must be computed, because
+ * NATS sends no event when a KV key expires.
  */
 const EXPIRY_SLACK_MS = 2_000;
 
@@ -60,8 +60,8 @@ export class Fleet {
   /** TTL of a key that is not renewed. */
   #ttlMs = 0;
   /**
-   * Two KV revisions that track this watcher's own heartbeats. One belongs to the newest heartbeat that has come back on the KV watch. The
-   * other belongs to the oldest heartbeat that was stored, but has not come back yet.
+   * The KV revision of this watcher's newest heartbeat that has come back on its own KV watch. The next field tracks the oldest heartbeat
+   * that was stored, but has not come back yet.
    */
   #echoedRevision = 0;
   #awaitedEcho: { revision: number; sinceMs: number } | undefined;
@@ -79,7 +79,7 @@ export class Fleet {
     return this.#view.others + 1;
   }
 
-  /** False until the first snapshot of the bucket has been read. Until then, watchers poll for unowned clusters. */
+  /** False until all existing keys of the KV bucket have been read. Until then, this watcher polls for unowned clusters. */
   get isFollowed(): boolean {
     return this.#ttlMs > 0;
   }
@@ -104,12 +104,18 @@ export class Fleet {
     return Math.max(0, sinceMs + this.#view.rank(key) * STAGGER_MS - nowMs);
   }
 
-  /** Returns whether this watcher ranks first for the cluster. This selects a single watcher for work that does not require ownership. */
+  /**
+   * Returns whether this watcher comes first in the ranking of watchers that each of them computes for the cluster. This selects a single
+   * watcher for work that does not require owning the cluster.
+   */
   isFirst(cluster: string): boolean {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
-  /** Returns the KV key with which a dead watcher owned the cluster. The watcher that ranks first for the cluster may replace that key. */
+  /**
+   * Returns the KV entry that names a dead watcher as the cluster's owner. The watcher that is first in line for the cluster may replace
+   * that entry.
+   */
   abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
@@ -136,7 +142,7 @@ export class Fleet {
       .catch(() => undefined);
   }
 
-  /** Time without a renewal after which a cluster's owner key counts as expired. */
+  /** The time without a renewal after which the KV key that names a cluster's owner counts as expired. */
   get #silentMs(): number {
     return this.isFollowed ? this.#ttlMs + EXPIRY_SLACK_MS : Infinity;
   }

@@ -13,8 +13,8 @@ export interface OwnerKey {
 export interface OwnershipOptions {
   key: OwnerKey;
   /**
-   * The work to run while this watcher owns the key. It is aborted and awaited when another watcher acquires the key. The work can call
-   * `renewNow` to write changed status information into the key immediately.
+   * The work to run while this watcher owns the cluster. The work is aborted and awaited when another watcher acquires the cluster. It can
+   * call `renewNow` to write changed status information into the ownership key immediately.
    */
   whileOwned: (signal: AbortSignal, renewNow: () => void) => Promise<void>;
   renewMs: () => number;
@@ -37,8 +37,8 @@ export interface Spread {
   /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
   /**
-   * Returns whether the owner should hand the cluster over. It should if the cluster needs a file that the owner is missing and another
-   * watcher has.
+   * Returns whether the owning watcher should hand the cluster over. It should if it is missing a file that the cluster needs, and another
+   * watcher has that file.
    */
   mustGiveUp?: () => boolean;
   /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */

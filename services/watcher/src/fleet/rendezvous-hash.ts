@@ -2,8 +2,9 @@ const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 /**
- * Returns how many of the `others` rank before `own` for a key, using rendezvous hashing. All watchers that know the same names compute the
- * same ranking. Each watcher ranks first for an equal share of the keys, and when a watcher leaves, only its keys move.
+ * Ranks watcher names for a key by rendezvous hashing, and returns how many of the `others` rank before `own`. All watchers that know the
+ * same names compute the same ranking. Each watcher ranks first for an equal share of the keys. When a watcher leaves, only the keys for
+ * which it ranked first move to other watchers.
  */
 export function rankOf(key: string, own: string, others: Iterable<string>): number {
   const score = scoreOf(key, own);

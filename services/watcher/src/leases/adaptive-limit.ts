@@ -1,9 +1,12 @@
 /** The baseline latency is measured again after this many responses or this much time, because the network and etcd's load change. */
 const GENERATION_ANSWERS = 2_000;
 const GENERATION_MS = 10_000;
-/** Minimum number of responses whose latencies are averaged in one round. On a busy machine, single latencies vary by a factor of 100. */
+/** Latencies are averaged over rounds of at least this many responses. On a busy machine, single latencies vary by a factor of 100. */
 const ROUND_ANSWERS_MIN = 8;
-/** etcd is considered busy if the mean latency of a round exceeds this multiple of the lowest mean, plus a fixed tolerance. */
+/**
+ * etcd is considered busy if the mean latency of a round of responses exceeds this multiple of the lowest mean so far, plus a fixed
+ * tolerance.
+ */
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACK_OFF = 0.7;
@@ -20,9 +23,11 @@ const RECOVERY = 1.5;
 const PAUSE_MS_MAX = 100;
 
 /**
- * Limits the number of concurrent requests based on their latency, because load that slows these requests also slows etcd's other clients.
- * Latencies are averaged over rounds of several responses. The limit grows by one after each fast round, and shrinks by a third after a
- * round that was clearly slower than the fastest. When the limit is below 1, requests are sent one at a time with pauses between them.
+ * Limits the number of concurrent requests to etcd based on their latency. Load that slows these requests also slows etcd's other clients.
+ *
+ * Latencies are averaged over rounds of several responses. The limit grows by one after each fast round. It shrinks by a third after a
+ * round that was clearly slower than the fastest round. When the limit is below 1, requests are sent one at a time with pauses between
+ * them.
  */
 export class AdaptiveLimit {
   readonly #max: number;

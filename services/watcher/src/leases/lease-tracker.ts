@@ -15,7 +15,10 @@ const ASK_TRIES_MAX = 3;
 const RECORDS_MAX = 65_536;
 /** Maximum number of known leases that are queued for a recheck of their TTL. */
 const RECHECKS_MAX = 1_000;
-/** Some TTLs are rechecked immediately, before the next listing of all leases. This limits their rate, or every put could cause one. */
+/**
+ * The rate limit for rechecking a lease's TTL immediately, instead of after the next listing of all leases. Without a limit, every put
+ * could cause a recheck.
+ */
 const EARLY_RECHECKS_PER_SECOND = 20;
 /**
  * After this many responses with the same TTL, a lease is rechecked at most once a second. This is for heavily used leases: Kubernetes, for
@@ -27,9 +30,9 @@ const CONFIRMATIONS_MAX = 20;
  * Fetches the granted TTL of each lease that a captured put uses, so that a restore can recreate the lease. Granting a lease causes no
  * watch event, so the tracker calls LeaseTimeToLive in the background when it first sees a lease id.
  *
- * Any key deletion may mean that a lease has ended, and a client can then grant the same id with a different TTL. After deletions, the
- * tracker therefore lists the existing leases from time to time, and rechecks ids that are used again. A recheck runs immediately if the
- * rate limit allows it, and otherwise later.
+ * The deletion of a key may mean that its lease has ended, and a client can then grant the same lease id with a different TTL. After
+ * deletions, the tracker therefore lists the existing leases from time to time, and rechecks the TTL of each id that is used again. A
+ * recheck runs immediately if the rate limit allows it, and otherwise later.
  */
 export class LeaseTracker {
   readonly #source: LeaseSource;
@@ -105,12 +108,15 @@ export class LeaseTracker {
     return this.#skippedCount;
   }
 
-  /** Returns the highest revision for which `take` has returned the TTL of every lease used so far. The result is at most `last`. */
+  /**
+   * Returns the highest revision up to which no lease TTL is outstanding. Up to that revision, `take` has returned the TTL of every lease
+   * that a put uses. The result is at most `last`.
+   */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
 
-  /** Records that rows after the revision `floor` may use leases with unknown TTLs. The caller must then call `missed` or `askAll`. */
+  /** Records that puts after the revision `floor` may use leases with unknown TTLs. The caller must then call `missed` or `askAll`. */
   markIncomplete(floor: Revision): void {
     this.#unsettled.markIncomplete(floor);
   }
@@ -179,7 +185,7 @@ export class LeaseTracker {
   /** Removes and returns up to `countMax` lease records that are ready to be published. */
   take(countMax: number): LeaseRecord[] {
     const taken = this.#records.splice(0, countMax);
-    // Do not mark a lease as done if its TTL request failed, so that the next watcher requests the TTL again.
+    // Do not mark a lease as done if its TTL request failed. The next watcher that captures this cluster then requests the TTL again.
     for (const { id, source } of taken) if (source !== 'unknown') this.#unsettled.settled(id);
     this.#askNext();
     return taken;

@@ -9,8 +9,8 @@ export class UnsettledLeases {
   /** The revision at which each lease was first seen, in ascending order. */
   readonly #firstSeen = new Map<bigint, Revision>();
   /**
-   * The leases that already captured puts use, and whose TTLs must still be requested. Either a previous watcher did not publish their
-   * TTLs, or the leases did not fit into the queue.
+   * Leases that are used by puts which were already captured, but whose TTLs must still be requested. Either a previous watcher did not
+   * publish their TTLs, or the leases did not fit into the queue.
    */
   readonly #older = new Set<bigint>();
   /** An upper limit for the result of `upTo`. It applies while missed leases are being searched for, or their TTLs are being fetched. */
@@ -27,7 +27,7 @@ export class UnsettledLeases {
     this.#clearFloorIfSettled();
   }
 
-  /** Records that rows after the revision `floor` may use leases whose TTLs were not requested. The caller must search for those leases. */
+  /** Records that puts after the revision `floor` may use leases whose TTLs were not requested. The caller must search for those leases. */
   markIncomplete(floor: Revision): void {
     this.#floor = Math.min(this.#floor ?? Infinity, floor);
     this.#isSearching = true;

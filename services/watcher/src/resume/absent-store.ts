@@ -13,8 +13,8 @@ import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
 /**
- * The timeout for two steps. If a listing takes longer than this, a small test request (a probe) is sent to the store. The probe must be
- * answered within the same time. The store client's own retries would take half a minute.
+ * If a listing of the store takes longer than this, a small test request (a probe) is sent to the store. The same time is the timeout of
+ * the probe. Waiting for the store client's own retries instead would take half a minute.
  */
 const PROBE_WAIT_MS = 4_000;
 
@@ -29,8 +29,8 @@ type StoreTools = Tools<'spec' | 'signal'> & {
  */
 export async function tryListRepository(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
-  // Treat paused uploads like an outage of the store, because the writer record cannot be uploaded then either. Capture continues in both
-  // cases.
+  // Treat paused uploads like an outage of the store. In both cases, this daemon cannot upload the record that marks it as the repository's
+  // active writer, and capture continues anyway.
   const hold = context.uploadHold?.();
   if (hold !== undefined) return hold;
   const ended = new AbortController();

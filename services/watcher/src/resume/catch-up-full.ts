@@ -14,8 +14,8 @@ import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
 /**
- * Describes an uploaded full snapshot that is newer than the last captured revision. `kind` says whether all revisions in between were
- * recovered.
+ * Describes an uploaded full snapshot that is newer than the last captured revision. `kind` says whether all revisions between the two
+ * could be extracted from the snapshot.
  */
 export interface CaughtUp {
   kind: FullBeyond['kind'];
@@ -36,7 +36,8 @@ function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | un
 /**
  * Asks the uploader to take a full snapshot and to extract the missing revisions from it as deltas, and waits for the result. The watch
  * stays closed meanwhile, so the only load on etcd is one sequential read of its database file.
- * @returns `forked` if the snapshot does not contain the rows of the last captured revision.
+ * @returns `forked` if the snapshot does not contain the changes of the last captured revision, which means that etcd's history has
+ * diverged.
  * @throws EtcdOpsError if the snapshot cannot be taken; CANCELLED.
  */
 export async function catchUpByFull(
@@ -58,11 +59,12 @@ export async function catchUpByFull(
     return await poll();
   };
   let found: CaughtUp | undefined;
-  // Check whether a suitable snapshot already exists. The queue may be busy with one that was requested on an earlier connection to etcd.
+  // Check whether a suitable snapshot already exists. The task queue may be busy with a snapshot that this watcher requested during an
+  // earlier connection to etcd.
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
-  // A busy queue or an unreachable NATS must not block the session for ever.
+  // Limit the wait, so that a busy task queue or an unreachable NATS cannot block the capture of this cluster for ever.
   // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is the user's limit for a whole snapshot.
   const limit = AbortSignal.timeout(limitMs);
   const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };

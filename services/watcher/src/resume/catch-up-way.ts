@@ -1,4 +1,7 @@
-/** The settings that choose between the catch-up strategies: a plain watch, a watch in segments, or a snapshot. */
+/**
+ * The settings that choose how missed revisions are fetched: with one watch, with several parallel watches (segments), or from a full
+ * snapshot.
+ */
 export interface CatchUpLimits {
   plainRevisionsMax: number;
   plainBytesMax: number;
@@ -13,7 +16,7 @@ export interface CatchUpLimits {
 
 export interface BacklogFacts {
   revisionsBehind: number;
-  /** The measured mean size of a revision's rows, or undefined if no revision has been measured. */
+  /** The measured mean size of one revision's changes, or undefined if no revision has been measured. */
   revisionBytes: number | undefined;
   /** The used size of etcd's database, or undefined if etcd does not report it. */
   dbBytes: number | undefined;
@@ -28,7 +31,7 @@ export interface BacklogFacts {
 
 export type CatchUpStrategy =
   | { way: 'plain' }
-  /** `segmentsMax` is the number of concurrent segments. */
+  /** `segmentsMax` is the number of parallel watches, each of which fetches one range of revisions (a segment). */
   | { way: 'segments'; segmentsMax: number }
   | { way: 'snapshot'; reason: 'bytes' | 'revisions' };
 
@@ -46,7 +49,8 @@ export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
   if (revisionsBehind <= limits.plainRevisionsMax && bytesBehind <= limits.plainBytesMax) return PLAIN;
-  // Use one watch if etcd can send all missing revisions in a single batch, because segments would then not save any reads.
+  // Use one watch if etcd can send all missing revisions in a single batch. Several parallel watches (segments) would then not save etcd
+  // any reads.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
     return segments(bytesBehind / revisionsBehind, limits);
@@ -66,7 +70,7 @@ function bytesOfBacklog(
   return Math.min(Math.max(0, revisionsBehind) * (revisionBytes ?? revisionBytesGuess), dbBytes ?? Infinity);
 }
 
-/** Chooses as many concurrent segments as fit into the memory limit. */
+/** Chooses as many parallel watches (segments) as fit into the memory limit. */
 function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpStrategy {
   const segmentBytes = Math.max(1, revisionBytes * limits.segmentRevisions);
   const fitting = Math.floor(limits.segmentsWaitingBytesMax / segmentBytes);

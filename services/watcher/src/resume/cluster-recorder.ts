@@ -26,7 +26,8 @@ type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
 type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
 /**
- * Limits how often a stalled capture saves etcd's current revision in the store. This is the maximum number of writes per lease renewal.
+ * While capture is stalled, etcd's current revision is saved in the store. This is the maximum number of those writes between two renewals
+ * of the daemon's lease on the repository.
  */
 const STALLED_WRITES_PER_RENEWAL = 20;
 
@@ -60,7 +61,7 @@ export class ClusterRecorder implements RecordContent {
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   /** True once the watcher has connected to etcd and compared it with the backups. */
   #hasCompared = false;
-  /** True once the writer record that the previous process left has been loaded. */
+  /** True once the record that the previous daemon process left in the store (its writer record) has been loaded. */
   #hasLoaded = false;
   /** The monotonic time before which `noteStalled` writes no record. */
   #nextStalledWriteMs = -Infinity;
@@ -121,8 +122,9 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Records the state of etcd's users and roles, so that a restore can warn if they changed after the last full snapshot. If `isUrgent` is
-   * true, a new state is uploaded immediately instead of with the next renewal of the writer record. It never throws.
+   * Records the state of etcd's users and roles, so that a restore can warn if they changed after the last full snapshot. The state is
+   * normally uploaded when the daemon next renews its record in the store. If `isUrgent` is true, a changed state is uploaded immediately.
+   * It never throws.
    */
   async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
     const { authRevision, authEnabled } = state;
@@ -169,9 +171,9 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Updates the recorded member list with the list that etcd reported on the watcher's most recent connection. There is one exception. A
-   * member that was started with `--force-new-cluster` continues the same history, but a majority of the original members may still be
-   * running. In that case the recorded list is kept.
+   * Updates the recorded member list with the list that etcd reported on the watcher's most recent connection. The recorded list is kept
+   * instead if a majority of the recorded members is still running elsewhere. That can happen after one member was started with
+   * `--force-new-cluster`, which continues the same history with a new member list.
    */
   async settle(): Promise<void> {
     const listed = this.#listed;
@@ -202,7 +204,10 @@ export class ClusterRecorder implements RecordContent {
     this.#recorded = recordedCluster([{ record }]);
   }
 
-  /** Takes over the values from the previous process's writer record. A record in the state `ended` stays unchanged until etcd responds. */
+  /**
+   * Takes over the values from the record that the previous daemon process left in the store. If that record is in the state `ended`, it
+   * stays unchanged until etcd responds.
+   */
   #continuePrevious(record: WriterRecord | undefined): void {
     if (record === undefined || record.state === 'claims') return;
     const isOwn = record.renewal === undefined || record.host === hostname();
@@ -227,8 +232,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Returns the cluster id and timeline for the writer record. Until the watcher has compared etcd with the backups, the values from the
-   * repository are kept.
+   * Returns the cluster id and the backup history (timeline) for the daemon's record in the store. Until the watcher has compared etcd with
+   * the backups, the values that are already in the repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
     const own = this.#cluster ?? { clusterId: '0', timeline: 1 };

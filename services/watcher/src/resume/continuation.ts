@@ -14,8 +14,8 @@ export type HeadPosition = 'reached' | 'below';
 export type RaftProgress = 'not-lower' | 'lower' | 'unknown';
 
 /**
- * The kinds of evidence that the history has diverged (a fork). `timeline-begun` means that a newer timeline exists, and that the revisions
- * from which it continues were lost.
+ * The kinds of evidence that etcd's history has diverged from the backups (a fork). `timeline-begun` means that a newer backup history
+ * (timeline) already exists, and that the revisions from which it continues were lost.
  */
 export type ForkEvidence =
   | 'timeline-begun'
@@ -47,8 +47,8 @@ export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<R
 };
 
 /**
- * The first result of a watch from the last captured revision. Normally it is the outcome of comparing that revision's rows with the
- * recorded digest. It is `nothing` if no rows arrived in time, and `compacted` if etcd cancelled the watch.
+ * The first result of a watch that starts at the last captured revision. Normally it is the outcome of comparing that revision's changes
+ * with the recorded digest. It is `nothing` if no events arrived in time, and `compacted` if etcd cancelled the watch.
  */
 export type FirstAnswer = OverlapOutcome | 'nothing' | 'compacted';
 /**
@@ -69,17 +69,17 @@ const CONTINUE_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false }
 const GAP: AtFirstAnswer = { decision: 'gap' };
 
 /**
- * The second decision table, which is used when the watch delivers the last captured revision again. That revision's rows are the `same` as
- * recorded, different (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted revisions
- * that capture needs.
+ * The second decision table, which is used when the watch delivers the last captured revision again. That revision's changes are the `same`
+ * as recorded, different (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted
+ * revisions that were not captured yet.
  */
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
   same: { below: CONTINUE, reached: CONTINUE },
   other: { below: { decision: 'fork', evidence: 'rows-differ' }, reached: GAP },
   missing: { below: { decision: 'fork', evidence: 'rows-missing' }, reached: GAP },
   uncompared: { below: CONTINUE_UNPROVEN, reached: CONTINUE_UNPROVEN },
-  // Keep waiting if the revision is not compacted. The linearizable read showed that the member has the revision, so its rows will still
-  // arrive.
+  // Keep waiting if the revision is not compacted. The earlier linearizable read showed that the member has the revision, so its events
+  // will still arrive.
   nothing: { below: { decision: 'wait' }, reached: GAP },
   compacted: { below: GAP, reached: GAP },
 };

@@ -25,7 +25,7 @@ export interface StreamTail {
 export interface CaptureEnd {
   /** The point at which capture resumes, or undefined if nothing has been captured yet. */
   resume: ResumePoint | undefined;
-  /** The position that the uploader recorded. */
+  /** The last revision that the uploader service has recorded as uploaded. */
   state: CapturedPoint | undefined;
   /**
    * The last revision in the backups. The value is `as-named` if a listing of object names was enough. The names then showed that the
@@ -34,7 +34,7 @@ export interface CaptureEnd {
   repository: RepositoryPoint | 'as-named' | undefined;
   /** The mean size of a revision in the store, or undefined if it is unknown. */
   revisionBytes: number | undefined;
-  /** The writer records of the daemons and fleets that write to the repository. */
+  /** The records that daemons and fleets keep in the repository to show that they write to it (writer records). */
   writers: readonly ListedWriter[];
   /** The error if the store could not be read. `resume` is then based only on NATS, and the state of the repository is unknown. */
   storeFailure?: EtcdOpsError;

@@ -36,8 +36,8 @@ export async function askMissedLeases(
 }
 
 /**
- * Leaves the leases whose TTLs are still unknown for the watcher's next connection to etcd. If this process will not connect again, the
- * function logs that the TTLs are missing.
+ * Saves the ids of the leases whose TTLs are still unknown, so that the TTLs are requested after the watcher has reconnected to etcd. If
+ * this process will not connect again, the function logs that the TTLs are missing.
  */
 export function leaveLeases({
   leases,
@@ -58,14 +58,14 @@ export function leaveLeases({
  * Returns the revision up to which the TTLs of all leases had been requested, as of the given event. Returns undefined if that is unknown.
  */
 function leasesAskedTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
-  // These causes trigger a full snapshot, which contains all leases that exist at that time.
+  // If capture began for one of these causes, a full snapshot follows, which contains all leases that exist at that time.
   const bringsFull = kind === 'start' && (cause === 'first' || cause === 'fork' || cause === 'gap');
   return recorded ?? (bringsFull ? last : undefined);
 }
 
 /**
- * Reads from the event stream the ids of the leases that are used by rows after the revision `after`. Returns undefined if the stream no
- * longer has all of those rows, or is too large.
+ * Reads from the event stream the ids of the leases that puts after the revision `after` use. Returns undefined if the stream no longer has
+ * all of those revisions, or is too large.
  * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
  */
 async function readLeasesAbove(

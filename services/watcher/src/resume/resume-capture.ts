@@ -18,9 +18,11 @@ type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'sign
 type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'claim'>;
 
 /**
- * Opens the watch at the last captured revision. If the cluster does not continue from that revision, returns a description of the new
- * history to begin. Its cause is a fork if etcd was restored or replaced, and a gap if etcd has compacted revisions that were not captured.
- * If capture is very far behind, it first catches up from a full snapshot.
+ * Opens the watch at the last captured revision. If capture is very far behind, it first catches up from a full snapshot.
+ *
+ * If the cluster does not continue from that revision, the function returns a description of the new history that the backups must begin.
+ * The cause in that description is `fork` if etcd was restored or replaced, and `gap` if etcd has compacted revisions that were not
+ * captured.
  */
 export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Promise<OpenWatch | NewHistory> {
   if (resume.timeline < resume.newestTimeline) return fork(resume, 'timeline-begun', tools);
@@ -79,7 +81,7 @@ async function watchFrom(
     way: way.way,
     behind: Math.max(0, headRevision - revision),
   };
-  // Publish a start event, so that readers of an empty stream know which revision precedes its first rows.
+  // Publish a start event, so that readers of an empty event stream know which revision precedes the first changes in it.
   const known = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
   if (source !== 'stream') {
     await publishStart({ ...point, digest: known }, { cause: 'resume', after: revision, clusterId }, tools);
@@ -184,7 +186,10 @@ async function checkBeforeWatch(
   return seen;
 }
 
-/** The sentence that explains each kind of evidence in the error message. The log event has the id in its field `evidence`. */
+/**
+ * For each kind of evidence that etcd's history has diverged, the sentence that explains it in the error message. The log event has only
+ * the kind's id, in its field `evidence`.
+ */
 const EVIDENCE_TEXTS: Record<ForkEvidence, string> = {
   'timeline-begun': 'A newer backup history (timeline) has already begun',
   'cluster-id': 'The cluster id has changed',

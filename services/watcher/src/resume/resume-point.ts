@@ -2,7 +2,10 @@ import type { Revision } from '@etcd-ops/core';
 
 /** The last captured revision, and the information that was recorded with it. */
 export interface CapturedPoint {
-  /** The number of the cluster's timeline. It increases whenever the history diverges, because etcd was restored or replaced. */
+  /**
+   * The number of the cluster's backup history (timeline). It increases whenever etcd's history diverges, because etcd was restored or
+   * replaced.
+   */
   timeline: number;
   revision: Revision;
   /**
@@ -16,14 +19,11 @@ export interface CapturedPoint {
 
 /** The end of the repository's newest backup chain, which is a full snapshot and its deltas. */
 export interface RepositoryPoint extends CapturedPoint {
-  /** The highest timeline in the repository. */
+  /** The highest number of a backup history (timeline) in the repository. */
   newestTimeline: number;
-  /** True if the timeline has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
+  /** True if this backup history (timeline) has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
   hasFull: boolean;
-  /**
-   * True if a delta ends at `revision`. The rows of that revision then came from the event stream, or were extracted from a full snapshot
-   * instead.
-   */
+  /** True if a delta ends at `revision`. That delta may come from the event stream, or may have been extracted from a full snapshot. */
   endsInDelta: boolean;
   /** The mean size of a revision in the newest deltas, or undefined if there are no deltas. */
   revisionBytes?: number;
@@ -33,23 +33,28 @@ export type ResumeSource = 'stream' | 'state' | 'repository';
 
 export interface ResumePoint extends CapturedPoint {
   source: ResumeSource;
-  /** The highest known timeline number. If the history has diverged, capture begins a timeline with the next number. */
+  /**
+   * The highest known number of a backup history (timeline). If etcd's history has diverged, capture begins a timeline with the next
+   * number.
+   */
   newestTimeline: number;
 }
 
 export interface ResumeSources {
-  /** The end of the last event in the cluster's stream. */
+  /** The last revision of the newest event in the cluster's event stream. */
   stream: CapturedPoint | undefined;
   /** The last revision that the uploader has recorded as uploaded. */
   state: CapturedPoint | undefined;
-  /** The end of the repository itself. */
+  /** The last revision of the backups in the repository. */
   repository: RepositoryPoint | undefined;
 }
 
 /**
- * Chooses the point at which capture resumes. The candidates are the end of the event stream, the uploader's recorded position, and the end
- * of the repository's deltas. The newest candidate wins. In a tie, the one listed first above wins. Returns undefined if nothing was ever
- * captured.
+ * Chooses the point at which capture resumes, or returns undefined if nothing was ever captured. The result is the newest of three
+ * candidates. In a tie, they are preferred in this order:
+ * 1. The end of the event stream.
+ * 2. The last revision that the uploader has recorded as uploaded.
+ * 3. The end of the repository's deltas.
  *
  * The uploaded data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then compare an outdated revision
  * with etcd, and could overlook a later restore of etcd. A full snapshot that is ahead of the stream is ignored, because it may not contain
@@ -79,9 +84,10 @@ export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
 }
 
 /**
- * Returns whether the history at `point` has no full snapshot as its base. That happens right after a new history begins, or if a watcher
- * crashed before it requested the snapshot. `head` is the end of the repository's newest backup chain. If the base is missing, `head` lies
- * before the uploaded deltas, or before the start of the history.
+ * Returns whether the history at `point` has no full snapshot to which its deltas could be applied. That happens right after a new history
+ * begins, or if a watcher crashed before it requested the snapshot. `head` is the last revision that can be restored from the repository's
+ * newest full snapshot and its deltas. If the snapshot is missing, `head` lies before the uploaded deltas, or before the start of the
+ * history.
  */
 export function isBaseMissing(
   point: Pick<CapturedPoint, 'timeline' | 'revision'>,

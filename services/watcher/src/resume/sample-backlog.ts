@@ -7,9 +7,9 @@ import { COPIES_BYTES_MAX } from '../capture/watch-memory.ts';
 /** The number of revisions in one sample. */
 const SAMPLE_REVISIONS = 16;
 /**
- * How many revisions before etcd's current revision each sample begins. To serve a watch, etcd reads all changes up to its current
- * revision, and blocks writes meanwhile (`syncWatchers` in mvcc/watchable_store.go). The next larger distance is therefore used only if the
- * revisions sampled so far were small.
+ * How many revisions before etcd's current revision each sample of missed revisions begins. A larger distance is expensive. To serve a
+ * watch, etcd reads all changes up to its current revision, and blocks writes meanwhile (`syncWatchers` in mvcc/watchable_store.go). The
+ * next larger distance is therefore used only if the revisions sampled so far were small.
  */
 const DISTANCES = [SAMPLE_REVISIONS, 128, 1_000];
 const TIMEOUT_MS = 5_000;

@@ -54,7 +54,7 @@ export class SeenHead {
   }
 
   /**
-   * Adopts the values of an earlier writer record.
+   * Adopts the revisions from the record that an earlier daemon process left in the store.
    * @param isOwn False if this host may be a clone of the host that wrote the record. That matters because fencing treats a `headRevision`
    * in the record as evidence that this host has written to the repository.
    */
@@ -63,7 +63,10 @@ export class SeenHead {
     if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };
   }
 
-  /** Returns the revision fields for a writer record of this timeline. `seenAtMs` is 0 if no revision is known. */
+  /**
+   * Returns the revision fields for the daemon's record in the store, for the given backup history (timeline). `seenAtMs` is 0 if no
+   * revision is known.
+   */
   fields(timeline: number): HeadFields & { seenAtMs: number } {
     const inherited = this.#inherited?.timeline === timeline ? this.#inherited : undefined;
     const seen = this.last ?? (inherited?.isOwn === true ? inherited.seen : undefined);

@@ -29,8 +29,8 @@ export interface SessionTools {
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
   /**
-   * The member that receives all requests of this session. Only one member is used, because checking one member's history says nothing
-   * about any other member.
+   * The member that receives all requests until the watch ends. Only one member is used, because checking one member's history says nothing
+   * about the history of another member.
    */
   member: EtcdMember;
   /** Returns the response header of the linearizable read with which the member was selected. Later calls return undefined. */
@@ -38,18 +38,20 @@ export interface SessionTools {
   leases: LeaseTracker;
   writer: EventWriter;
   /**
-   * Opens a watch at the revision `anchor`, and cancels the previous one. `recorded` is the expected digest of that revision's rows. With
-   * `segments`, past revisions are fetched by several short watches at once.
+   * Opens a watch at the revision `anchor`, and cancels the previous watch. `recorded` is the expected digest of that revision's changes.
+   * With `segments`, past revisions are fetched by several short watches at once.
    */
   openWatch: (anchor: Revision, recorded: string | null, segments?: WatchInSegments) => CaptureWatch;
-  /** Requests a full snapshot in the background, and retries until the request is accepted or the session ends. */
+  /**
+   * Requests a full snapshot in the background. It retries until the request is accepted, or until this attempt to watch the cluster ends.
+   */
   scheduleFull: (cause: FullTask['cause']) => void;
-  /** Reports what the session is waiting for, as one line of text for display. */
+  /** Reports what the capture of this cluster is waiting for, as one line of text for display. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;
 }
 
-/** The tools that one step of a session uses. */
+/** The subset of `SessionTools` that one step of starting or running a watch uses. */
 export type Tools<Name extends keyof SessionTools> = Pick<SessionTools, Name>;
 
 export interface WatchInSegments {
@@ -62,17 +64,18 @@ export interface OpenWatch {
   watch: CaptureWatch;
   point: PublishedPoint;
   inSegments?: boolean;
-  /** True if etcd was confirmed to have the rows that were recorded for the last captured revision. */
+  /** True if etcd was confirmed to have the same changes at the last captured revision as were recorded. */
   isCompared?: boolean;
   /**
-   * True if the watch was opened while the store was unreachable. The repository and its writer records are checked when the store is back.
+   * True if the watch was opened while the store was unreachable. When the store is back, the watcher checks the backups, and whether
+   * another daemon writes to the repository.
    */
   isWithoutStore?: boolean;
   /** The member's version, if already known. */
   version?: string | undefined;
   /**
-   * Logs that capture has resumed. It is called only once the session is allowed to write. A session that waits for another daemon is
-   * retried every few seconds, and would otherwise log this each time.
+   * Logs that capture has resumed. It is called only after this daemon has been allowed to write to the repository. While the watcher waits
+   * for another daemon, it reconnects every few seconds, and would otherwise log this each time.
    */
   logResumed?: () => void;
 }
@@ -82,7 +85,7 @@ export interface OpenWatch {
  */
 export interface NewHistory {
   cause: 'first' | 'fork' | 'gap';
-  /** The timeline to which the new history belongs. */
+  /** The number (timeline) under which the new history is backed up. */
   timeline: number;
   /** The last revision that was captured before the new history. */
   after?: Revision;

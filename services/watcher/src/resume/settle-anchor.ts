@@ -6,9 +6,9 @@ import { AT_FIRST_ANSWER, type AtFirstAnswer, type FirstAnswer } from './continu
 import type { OverlapOutcome } from '../capture/overlap-check.ts';
 
 export interface AnchorLimits {
-  /** How long to wait for the first rows of the watch before checking whether the revision was compacted. */
+  /** How long to wait for the watch's first events before checking whether its start revision was compacted. */
   anchorWaitMs: number;
-  /** The maximum time to wait for the first rows of the watch. */
+  /** The maximum time to wait for the watch's first events. */
   anchorWaitMsMax: number;
 }
 
@@ -31,7 +31,7 @@ export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
 
 /**
  * Decides whether etcd still has the history that was captured. The watch starts at the last captured revision (the anchor), so its first
- * rows must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (etcd has compacted
+ * events must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (etcd has compacted
  * that revision).
  * @throws EtcdOpsError ETCD_TIMEOUT if a required response does not arrive, or the error that ended the watch.
  */
@@ -40,7 +40,8 @@ export async function settleAnchor(
   recorded: string | null,
   { headRevision, ...options }: SettleOptions,
 ): Promise<SettledAnchor> {
-  // Without a recorded digest, there is nothing to compare. If the last captured revision was compacted, etcd will still cancel the watch.
+  // Without a recorded digest, there is nothing to compare, so continue. A gap is still detected, because etcd cancels the watch if the
+  // last captured revision was compacted.
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
@@ -66,7 +67,7 @@ export async function learnAnchor(
   watch: CaptureWatch,
   options: AnchorOptions,
 ): Promise<{ digest: string | null } | 'compacted'> {
-  // A new cluster is at revision 1, which has no rows. The first write creates revision 2.
+  // A new cluster is at revision 1, which has no changes. The first write creates revision 2.
   if (watch.overlap.anchor <= 1) return { digest: null };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
@@ -106,7 +107,7 @@ async function awaitFirstAnswer(
     ]);
     if (signal.aborted) throw cancelled(signal.reason);
     if (typeof first === 'string') return { answer: first };
-    // The rows may have arrived in the same turn of the event loop in which the watch ended.
+    // The watch's first events may have arrived in the same turn of the event loop in which the watch ended.
     if (watch.overlap.outcome !== undefined) return { answer: watch.overlap.outcome };
     return { answer: 'compacted', compactRevision: compactRevisionOf(first) };
   } finally {

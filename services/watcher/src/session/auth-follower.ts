@@ -99,7 +99,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
   const { clock, bus, etcd } = context;
   const pauses = new AuthFullPauses(settings.authPollMs);
   let answer: (AuthState & Parameters<typeof isCurrent>[0]) | undefined;
-  /** The auth state of the newest full snapshot, as last read. */
+  /** The state of etcd's users and roles in the newest full snapshot, as last read. */
   let recorded: AuthState | undefined;
   let polls = 1;
   let hasWarned = false;
@@ -129,15 +129,15 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (signal.aborted) return;
-      // Only a missing permission needs a warning, because it persists until an administrator grants it. The capture session already
-      // reports outages.
+      // Only a missing permission needs a warning, because it persists until an administrator grants it. Outages are already reported by
+      // the code that watches the cluster.
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
       const level = missesRight && !hasWarned ? 'warn' : 'debug';
       hasWarned ||= missesRight;
       telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;
-      // Record that authentication is enabled, because only such a cluster denies this request.
+      // Record that authentication is enabled, because etcd denies this request only if authentication is enabled.
       await recorder.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }
   }

@@ -13,7 +13,7 @@ export interface BackgroundWorkOptions {
   later: Pace;
 }
 
-/** Runs side tasks of one watch session, such as requesting a full snapshot. `end` aborts and awaits them. */
+/** Runs the side tasks of one attempt to watch a cluster, such as requesting a full snapshot. `end` aborts and awaits them. */
 export class BackgroundWork {
   readonly #options: BackgroundWorkOptions;
   readonly #stop = new AbortController();

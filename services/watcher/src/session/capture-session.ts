@@ -48,11 +48,14 @@ export interface SessionOptions {
   head: ResponseHeader;
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
-  /** Called if the member's history does not continue the captured history. It can throw to end the session before a new history begins. */
+  /**
+   * Called if the member's history does not continue the captured history. It can throw to stop the watcher from beginning a new backup
+   * history on this connection.
+   */
   beforeNewHistory: () => Promise<void>;
-  /** Called when rows are being captured. */
+  /** Called when etcd's changes are being captured. */
   onWatching: () => void;
-  /** Called when rows are not being captured, with the reason as one line of text for display. */
+  /** Called when etcd's changes are not being captured, with the reason as one line of text for display. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;
 }
@@ -61,7 +64,7 @@ export interface SessionOptions {
  * Runs one capture session, which is one attempt to watch a cluster. The session finds the last captured revision, and checks that the
  * cluster's history continues from it. If not, the session begins a new history. It then publishes events until the watch ends. Each
  * session determines the last captured revision again, and takes only hints from earlier sessions.
- * @throws EtcdOpsError for failures of etcd, NATS or the store; CANCELLED if the signal was aborted before rows were captured.
+ * @throws EtcdOpsError for failures of etcd, NATS or the store; CANCELLED if the signal was aborted before any changes were captured.
  */
 export async function runCaptureSession(options: SessionOptions): Promise<PublishEnd> {
   const { context, settings, telemetry, signal } = options;
@@ -119,7 +122,8 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
 /** Returns a gap if the reason why the watch ended shows that the next revisions will never arrive. */
 function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
   if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
-  // This detects a compaction past the last captured revision. If that revision had a recorded digest, an earlier check has detected it.
+  // Detect that etcd was compacted past the last captured revision. This matters only if that revision has no recorded digest. With a
+  // digest, the check at the start of the watch has already detected the compaction.
   if (end.kind !== 'watch' || end.end.kind !== 'canceled') return undefined;
   const { compactRevision = 0 } = end.end;
   return compactRevision > revision ? { compacted: compactRevision } : undefined;
@@ -149,8 +153,8 @@ async function planResume(
   const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
     if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
-  // `as-named` means that only the object names in the repository were listed. In that case, the check that the deltas follow a full
-  // snapshot runs later.
+  // Request a full snapshot if the deltas do not follow one. With `as-named`, only the object names in the repository were listed, so this
+  // check runs later.
   if (repository !== 'as-named') scheduleMissingBase(repository);
   else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
@@ -244,7 +248,7 @@ async function capture(
   }
 }
 
-/** Reads the member's etcd version. If the version is unknown, all workarounds for older versions are applied. */
+/** Reads the member's etcd version. If the version is unknown, the watcher applies all its workarounds for older etcd versions. */
 async function readVersion(member: EtcdMember): Promise<string> {
   return member.status().then(
     ({ version }) => version,
@@ -316,7 +320,7 @@ function abortLater(target: AbortController, signal: AbortSignal, delayMs: numbe
   };
 }
 
-/** Starts recording the compact revision and database size of the session's member, beginning at the last captured revision. */
+/** Starts recording the compact revision and database size of the watched member, beginning at the last captured revision. */
 function recordFacts(
   { timeline, revision }: { timeline: number; revision: number },
   { spec, context, member, claim, telemetry }: Tools<'spec' | 'context' | 'member' | 'claim' | 'telemetry'>,

@@ -36,8 +36,8 @@ export interface ClusterCaptureOptions {
   slots: OpeningSlots;
   budget: MemoryBudget;
   /**
-   * Three rate limiters that all clusters of this process share. They are for low-priority work, for status requests, and for the other
-   * polls.
+   * This field and the next two are rate limiters that all clusters of this process share. They are for low-priority work, for status
+   * requests, and for the other polls.
    */
   later: Pace;
   authPace: Pace;
@@ -60,9 +60,9 @@ const IDLE_HEAD_POLL_MS = 10_000;
 const STATUS_TIMEOUT_MS = 3_000;
 /** Timeout for the final query of etcd's revision. It is short, because the service's shutdown waits for it. */
 const LAST_HEAD_TIMEOUT_MS = 1_000;
-/** Maximum length of the status text that is stored in the cluster's owner key. */
+/** The maximum length of the status text that is stored in NATS, in the KV key that names the cluster's owner. */
 const DETAIL_LENGTH_MAX = 4_096;
-/** A session that has captured for this long counts as successful, and resets the retry backoff. */
+/** An attempt to watch the cluster counts as successful once it has captured for this long. That resets the retry backoff. */
 const GOOD_SESSION_MS = 10_000;
 
 /**
@@ -75,9 +75,9 @@ export class ClusterCapture {
   readonly #telemetry: CaptureTelemetry;
   readonly #memory = new CaptureMemory();
   readonly #members: MemberTracker;
-  /** Resolves when the first session is allowed to start (see `OpeningSlots`). */
+  /** Resolves when the first attempt to watch the cluster is allowed to start (see `OpeningSlots`). */
   readonly #firstTurn = Promise.withResolvers<void>();
-  /** The error code with which the last session failed. */
+  /** The error code with which the last attempt to watch the cluster failed. */
   #failedWith = '';
   /** The timer for the next query of etcd's revision. It is set while the idle interval `IDLE_HEAD_POLL_MS` applies. */
   #idleHeadTimer: NodeJS.Timeout | undefined;
@@ -113,7 +113,7 @@ export class ClusterCapture {
     return this.#detail;
   }
 
-  /** Returns the state of the capture, which is published in the owner's key for `status`. */
+  /** Returns the state of the capture. It is published for `status` in the NATS KV key that names the cluster's owner. */
   facts(): CaptureFacts {
     const nowMs = this.#options.context.clock.now();
     const lag = this.#memory.lag.at(monotonicMs(this.#options.context.clock));
@@ -180,8 +180,8 @@ export class ClusterCapture {
       clock: context.clock,
       signal: background,
     });
-    // Start polling only once this cluster's first session may start. The first poll reads the recorded members from the store, and must
-    // not delay captures that have not started yet.
+    // Start polling only once this cluster's capture is allowed to start. The first poll reads the recorded members from the store, and
+    // must not delay other clusters whose capture has not started yet.
     const polling = this.#firstTurn.promise.then(() => poll.run());
     const auth = followAuth({
       ...this.#options,
@@ -249,9 +249,9 @@ export class ClusterCapture {
   }
 
   /**
-   * Ensures that a new history begins only if no other member continues the captured history. The first member that responded may be
+   * Ensures that a new backup history begins only if no other member continues the captured history. The first member that responded may be
    * damaged, or on the wrong side of a split brain.
-   * @throws EtcdOpsError ETCD_WRONG_CLUSTER if a side of the split has not been tried yet, and the errors of `requireMajority`.
+   * @throws EtcdOpsError ETCD_WRONG_CLUSTER if one side of a split brain has not been tried yet, and the errors of `requireMajority`.
    */
   async #tryOtherSides(endpoint: string, signal: AbortSignal): Promise<void> {
     const { facts, equal, majority } = await this.#members.requireMajority(endpoint, signal);
@@ -332,8 +332,8 @@ export class ClusterCapture {
       this.#setWatching(false, 'the watch ended');
       if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
-      // The watch may have been aborted because the repository or the member was lost. Report that cause, instead of the errors that
-      // followed.
+      // The watch may have been aborted because this daemon may no longer write to the repository, or may no longer use the member. Report
+      // that cause, instead of the errors that followed.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
       context.peers?.noteFailure(spec.name, error);
@@ -430,8 +430,8 @@ function ttlsOf({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked'
 }
 
 /**
- * Replaces the advice in the error for a changed cluster id. The usual advice is to correct the endpoints, but the endpoints were correct
- * when the connection was made.
+ * Replaces the advice in the error for a changed cluster id. The usual advice is to correct the endpoints. That does not apply here,
+ * because the same endpoints led to the right cluster when the connection was made.
  */
 function explainNewClusterId(error: unknown): never {
   if (!isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) {

@@ -92,7 +92,7 @@ export class ClusterPoll {
     const { statuses, pauseMs } = await readMembers();
     this.#reading = undefined;
     this.#readingDueMs = this.#after(pauseMs);
-    // Prefer the same member as before, because raft positions can be compared only if they come from the same member.
+    // Prefer the member that answered the previous poll, because raft positions can be compared only if they come from the same member.
     const status = statuses.find(({ memberId }) => memberId === this.#last?.memberId) ?? statuses[0];
     if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
       this.#note(status);

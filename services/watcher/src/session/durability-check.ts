@@ -18,9 +18,9 @@ export interface DurabilityCheckOptions {
 }
 
 /**
- * Checks, alongside capture, that the captured events are being uploaded. If delta tasks succeed but the upload position does not advance,
- * messages may be missing from the middle of the event stream. The uploader cannot read past such a hole. The watch is then cancelled, and
- * the next session resumes before the missing messages. This check ignores deltas that fail because the store is unreachable.
+ * Checks, alongside capture, that the captured events are being uploaded. If delta tasks succeed but the last uploaded revision does not
+ * advance, messages may be missing from the middle of the event stream. The uploader cannot read past the missing messages. The watch is
+ * then cancelled, and the next watch resumes before them. This check ignores deltas that fail because the store is unreachable.
  */
 export class DurabilityCheck {
   readonly #options: DurabilityCheckOptions;

@@ -79,7 +79,7 @@ export class HealthFollower implements Disposable {
     } catch (error) {
       if (!signal.aborted) {
         metrics.assessed(spec.name, undefined);
-        // The capture session already logs outages.
+        // Log at debug level only, because the code that watches the cluster already logs outages.
         logger.debug({ reason: describeError(error) }, 'Could not read the state of the members');
         this.#noteFailure(error, startedAt);
       }

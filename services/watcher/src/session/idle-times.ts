@@ -3,8 +3,8 @@ import type { CaptureFacts } from '@etcd-ops/bus';
 type Position = Pick<CaptureFacts, 'timeline' | 'revision' | 'headRevision'>;
 
 /**
- * The shortest pause between writes that is reported as an idle period. After a shorter pause, the time of the last delta is recent enough
- * to measure the backup lag.
+ * The shortest pause between two writes to etcd that is reported as an idle period. A shorter pause need not be reported, because the last
+ * delta is then recent enough to measure the backup lag from.
  */
 const IDLE_MS_MIN = 60_000;
 

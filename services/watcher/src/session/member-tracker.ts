@@ -31,7 +31,10 @@ const TIMEOUT_MS = 5_000;
  * removed members.
  */
 const READER_AGE_MS_MAX = 3_600_000;
-/** How long a network partition must last before this daemon steps down. It is longer than a member restart or a leader election. */
+/**
+ * How long a network partition must last before this daemon gives up the role of the active daemon. This is longer than a member restart or
+ * a leader election takes.
+ */
 const STEP_DOWN_MS = 30_000;
 
 /**
@@ -74,10 +77,10 @@ export class MemberTracker implements Disposable {
       this.#polled = { cluster, reader, sinceMs };
     }
     const { reader } = this.#polled;
-    // Read the recorded members from the store only once for each new member reader. Behind a gRPC proxy, no members are ever recorded, so
-    // every poll would otherwise read the store again.
+    // Read the recorded member list from the store only once for each new `reader`. Otherwise a cluster behind a gRPC proxy, for which no
+    // members are ever recorded, would cause a read from the store at every poll.
     const recorded = this.#polled.sinceMs === sinceMs ? await recorder.recorded() : recorder.lastRecorded;
-    // With `split: 'sides'`, endpoints that belong to different clusters are reported as the sides of a split, and cause no error.
+    // With `split: 'sides'`, endpoints that belong to different clusters cause no error. They are reported as the sides of a split brain.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
     const assessed = assessCluster({ ...facts, atMs: context.clock.now() });
@@ -107,8 +110,8 @@ export class MemberTracker implements Disposable {
   }
 
   /**
-   * Checks that a member belongs to the majority. If a member's history differs from the captured history, this check runs before the
-   * watcher accepts the difference and begins a new history.
+   * Checks that a member belongs to the majority of its cluster. The check is used when a member's history differs from the captured
+   * history. It runs before the watcher accepts the difference and begins a new backup history.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
@@ -127,7 +130,7 @@ export class MemberTracker implements Disposable {
     throw partitionedError([endpoint], facts.elsewhere ?? majority);
   }
 
-  /** Records that this host is no longer partitioned, because a session is capturing again. */
+  /** Records that this host is no longer cut off from the majority of the members, because changes are being captured again. */
   noteWatching(): void {
     this.#partitionedSinceMs = undefined;
   }

@@ -1,10 +1,12 @@
 import { ResponseTimer, Semaphore } from '@etcd-ops/core';
 
 /**
- * Limits how many clusters start their watches at the same time. If a hundred clusters started together, they would share the CPU, and none
- * would be ready much before the slowest. Each starting cluster takes a slot. The slot is released after `lentMsMax` at the latest, so that
- * an unreachable cluster does not block the others. `ResponseTimer` extends that time while the process is short of CPU, because further
- * starts would then only slow each other down.
+ * Limits how many clusters start their watches at the same time. If a hundred clusters started together, they would share the CPU, and even
+ * the fastest would be ready only shortly before the slowest.
+ *
+ * Each starting cluster takes a slot. The slot is released after `lentMsMax` at the latest, so that an unreachable cluster does not block
+ * the others. `ResponseTimer` extends that time while the process is short of CPU, because further starts would then only slow each other
+ * down.
  */
 export class OpeningSlots {
   readonly #lentMsMax: number;
