@@ -41,8 +41,9 @@ export async function orderPin(
 }
 
 /**
- * Pins the full snapshot that `takeFull` has returned.
- * @throws EtcdOpsError with the services' error. After a temporary failure, its remedy is the command that creates the pin.
+ * Pins the full snapshot that `takeFull` has returned, which protects the snapshot from deletion.
+ * @throws EtcdOpsError with the error that the services reported. If the failure is temporary, the error suggests the command that creates
+ * the pin.
  */
 export async function pinFull(
   bus: Bus,

@@ -39,8 +39,8 @@ export async function takeFull(
   { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
-  // The request is not retried if it times out. The services may still take the snapshot, and this command would then not pin it against
-  // deletion. During a recovery, the command does not wait for busy services either.
+  // This request is not retried after a timeout. The services may still take the snapshot for the timed-out request, and this command would
+  // not pin that snapshot (protect it from deletion). During a recovery, the command does not wait for busy services either.
   const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
     const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
@@ -94,8 +94,8 @@ export async function storedByServices(
 }
 
 /**
- * Throws the store's error if an earlier snapshot task is waiting for an unreachable store. That task blocks new requests until the store
- * is back.
+ * Throws the backup store's error if an earlier snapshot task is still waiting because the store is unreachable. The waiting task blocks
+ * new snapshot requests until the store is reachable again.
  */
 async function requireStore(bus: Bus, cluster: string): Promise<void> {
   const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });

@@ -190,8 +190,8 @@ export class LocalReads implements Reads {
     return await this.#moments.use(source, place.moment, async (moment) => {
       await using held = new AsyncDisposableStack();
       const backups: UndeleteBackups = {
-        // A key may have been edited while the deletion was in progress. Its last value is then read from a later revision than the one
-        // that the console shows.
+        // A deletion of many keys can span several revisions, and a key may have been edited during them. The last value of that key is
+        // then read from a later revision than the revision that the console shows.
         open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
           revision === moment.facts.revision
             ? moment
@@ -203,8 +203,8 @@ export class LocalReads implements Reads {
   }
 
   /**
-   * Returns the selected keys with their values. A console calls this if it can connect to the running cluster, but cannot read the backups
-   * itself.
+   * Reads the keys that were selected for an undelete, with their values. The caller is a console that can connect to the running cluster,
+   * but cannot read the backups itself.
    */
   async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentKeys> {
     using memory = SERVICE_PLANS.begin();
@@ -283,7 +283,7 @@ export class LocalReads implements Reads {
   }
 }
 
-/** @throws EtcdOpsError USAGE if the source is a snapshot file or another tool's backups. The console cannot search those for deletions. */
+/** @throws EtcdOpsError USAGE for a snapshot file or another tool's backups, in which the console cannot search for deletions. */
 async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
   const repository = await source.repository?.();
   if (repository !== undefined) return repository;

@@ -46,12 +46,12 @@ export interface Reads extends AsyncDisposable {
   clusters(): Promise<Cluster[]>;
   timeline(cluster: string): Promise<Timeline>;
   activity(cluster: string, query: ActivityQuery): Promise<Activity>;
-  /** @throws EtcdOpsError TIME_NOT_RESTORABLE, REVISION_NOT_RESTORABLE in a gap. */
+  /** @throws EtcdOpsError TIME_NOT_RESTORABLE, REVISION_NOT_RESTORABLE if the backups do not cover the requested time or revision. */
   findMoment(cluster: string, query: FindMomentQuery): Promise<Moment>;
   /** Starts opening the state at a point in time, and returns the progress. Other reads wait until it is open. */
   open(place: MomentPlace): Promise<Opening>;
   tree(place: MomentPlace, query: TreeQuery): Promise<TreePage>;
-  /** Returns the result of `tree` as gzipped JSON. It is implemented only by sources that already have the result in gzipped form. */
+  /** Returns the result of `tree` as gzipped JSON. A class implements this method only if it already has the result in gzipped form. */
   packedTree?(place: MomentPlace, query: TreeQuery): Promise<Buffer>;
   /** Returns the space used by kind, namespace or prefix. */
   usage(place: MomentPlace, query: UsageQuery): Promise<Usage>;

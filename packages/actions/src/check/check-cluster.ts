@@ -67,7 +67,8 @@ export interface CheckRequest {
   /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
   /**
-   * Whether the check fails while a deletion alarm is active. An alarm counts as active if its pin (a protected revision) is in the store.
+   * Whether the check fails while an alarm about a large deletion is active. Each alarm protects a revision from deletion with a pin. The
+   * alarm counts as active as long as that pin is in the store.
    */
   deletions: boolean;
   limits: AgeLimits;
@@ -154,8 +155,8 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
 }
 
 /**
- * Returns whether a daemon once wrote to this repository, but no daemon is active now. The result is false for an off-site copy, because a
- * copy has no daemon records. It is also false for a repository without deltas, which holds only one-off backups.
+ * Returns whether a daemon once wrote to this repository, but no daemon is active now. The result is false for an off-site copy, because
+ * the records of which daemon is active are not copied. It is also false for a repository without deltas, which holds only one-off backups.
  */
 function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
   const writing = entries.filter(({ record }) => record.state === 'writes');
@@ -176,8 +177,8 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: Checke
   // A past state of the primary store cannot be compared with the current off-site copy.
   if (store.asOfMs !== undefined) return [];
   const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
-  // An off-site copy inherits the list of copy destinations from the primary store. To tell the two stores apart, look for daemon records,
-  // which only the primary store has.
+  // An off-site copy contains the same list of copy destinations as the primary store. The two stores differ in the records of which daemon
+  // is active, which only the primary store has.
   const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
   return [
     ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),

@@ -55,7 +55,7 @@ export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContex
       why: { en: `not tested from this workstation: ${why.en}`, zh: `未在本工作站上检查：${why.zh}` },
     });
   }
-  // The error's own remedy is replaced, because it would name the flags of the primary store.
+  // Replace the advice that comes with the error, because that advice names the flags of the primary store instead of the off-site store.
   const remedy = {
     en: 'Check the off-site store, and its address and credentials in the settings (--offsite-bucket, --offsite-credentials-file).',
     zh: '请检查异地存储，以及设置中它的地址和凭证（--offsite-bucket、--offsite-credentials-file）。',
@@ -96,7 +96,8 @@ async function judgeCopy(
     en: `${store.description}: ${en}`,
     zh: `${store.description}：${zh}`,
   });
-  // Gaps are ignored while the copy is still in progress. A copy that never completes is reported as overdue instead.
+  // Missing revisions are ignored while copying to the off-site store is in progress. If copying never completes, it is reported as
+  // overdue.
   const settled = isCopyComplete(inventory) ? facts : { ...facts, later: undefined, gaps: [] };
   const damage = findDamage(settled, nowMs);
   if (damage !== undefined) return warn({ ...ABOUT, why: at(damage.why), remedy: repair(name), code: damage.code! });
@@ -124,7 +125,7 @@ async function judgeCopy(
   });
 }
 
-/** Runs the same checks of the stored objects as for the primary store. */
+/** Checks the off-site store for damaged backup files, with the checks that are also used for the primary store. */
 function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined {
   // Without a usable full snapshot, the usual checks report only that there is no backup. In that case, look for damaged objects directly.
   const [object] = facts.newestFull === undefined ? facts.damaged : [];

@@ -53,7 +53,7 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
  * or a failure. For a topic without problems, the result says what was observed, such as the age of the newest full snapshot.
  */
 export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
-  // The age of the last test restore affects the exit code only if the user has specified a limit for it.
+  // An old or missing test restore affects the exit code only if the user has specified a maximum age for test restores.
   const counts = ({ id }: HealthProblem): boolean => id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
   const problems = judgeRepository(facts, context).filter(counts);
   return (Object.keys(SUBJECTS) as FindingId[]).flatMap((id) => {
@@ -194,8 +194,8 @@ export function unknownBackups(error: EtcdOpsError): CheckFinding {
 }
 
 /**
- * Fails `check --deletions` for each active deletion alarm. The store records an alarm only as a pin, which protects a revision from
- * deletion.
+ * Fails `check --deletions` for each active alarm about a large deletion. Each alarm creates a pin, which protects a revision from
+ * deletion. That pin is the only record of the alarm in the store.
  */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };

@@ -27,8 +27,8 @@ export interface StoreFacts {
   prefix: string;
   list: true | EtcdOpsError;
   /**
-   * The probe's results. It is undefined if no probe was requested. It is `locked-today` if the probe was skipped because a test object
-   * from the past 24 hours is still locked.
+   * The results of writing, reading and deleting a test object. It is undefined if this test was not requested. It is `locked-today` if the
+   * test was skipped because a test object from the past 24 hours is still locked.
    */
   probe?: ProbeFacts | 'locked-today' | undefined;
   behaviours?: BehaviourFacts | undefined;

@@ -29,8 +29,8 @@ export function judgeChanges(view: VersionsView): CheckFinding[] {
 
 /**
  * Reports how long the bucket's object locks protect the backups. A revision is protected only while its full snapshot and all deltas up to
- * that revision are locked. Warns if the newest revision is unprotected. Also warns if the newest revision needs an object whose lock
- * expires long before the lock of the newest delta.
+ * that revision are locked. Warns if the newest revision is unprotected. Also warns if the lock of the newest delta is of little use,
+ * because an earlier file that a restore needs is unlocked much sooner.
  */
 export function judgeProtection(protection: Protection, nowMs: number): CheckFinding[] {
   const about = { id: 'backup.protection', what: { en: 'protected by locks', zh: '锁定保护' } };

@@ -87,15 +87,16 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     return { key, write };
   }
   const probe: ProbeFacts = { key, write };
-  // The second object's key begins with the first object's key. The keys of a full snapshot and its manifest are related in the same way.
+  // The second object's key begins with the first object's key. This imitates real backups, where a manifest's key begins with the key of
+  // its full snapshot.
   const neighbour = `${key}-2`;
   const written = [key];
   try {
     probe.read = await orError(async () => ((await readsBack(store, key, body)) ? 'same' : 'other'));
     probe.conditional = await orError(async () => {
       const outcome = await store.put(key, randomBytes(64), { ifAbsent: true });
-      // Test the conditional put with a new key. For an existing key, the store adapter may refuse the put after its own existence check,
-      // without showing whether the store supports the condition.
+      // Test the conditional put with a new key. With an existing key, our storage client might see that the key exists and refuse the put
+      // itself. That would not show whether the store supports conditional puts.
       await store.put(neighbour, body, { ifAbsent: true });
       written.push(neighbour);
       return outcome === 'exists' && (await store.get(key)).equals(body) && store.capabilities.conditionalPut;

@@ -35,9 +35,9 @@ type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
   };
 
 /**
- * Erases all backup data from before a cutoff (see plan-cutoff.ts in core). Nothing is deleted until the replacement backups are uploaded
- * and read back. Objects are deleted at once. Marking them for later deletion would not work, because a daemon removes the marks from
- * objects that its own retention policy keeps.
+ * Erases all backup data from before a given point in time, the cutoff (see plan-cutoff.ts in core). Nothing is deleted until the
+ * replacement backups are uploaded and read back. The old objects are then deleted immediately. Marking them for later deletion would not
+ * work, because a running daemon removes such marks from the objects that its own retention policy keeps.
  * @throws EtcdOpsError of `storeCompacted`, `mergeDeltas` and `applyCollection`; REMOVAL_INCOMPLETE.
  */
 export async function applyCutoff(
@@ -48,8 +48,8 @@ export async function applyCutoff(
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const collection = await planCutoff(cutoff, context);
     const { inventory, rebuild, trim } = collection;
-    // Check two things before deleting. The newest state must be restorable. The deltas around the cutoff must belong to one history,
-    // because deleting them would hide that the history had diverged.
+    // Check two things before deleting. First, the newest state must be restorable. Second, the deltas before and after the cutoff must
+    // belong to the same history. If the history diverged there, deleting the earlier deltas would remove the evidence.
     await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
     await requireAgreement(cutoff, inventory, context);
     if (rebuild.length + trim.length === 0) {
@@ -91,8 +91,8 @@ export async function applyCutoff(
 }
 
 /**
- * Preserves the newest backup of each host's files, because the host may be down and unable to upload them again. If the files belong to a
- * full snapshot that will be deleted, they are copied to the next full snapshot that is kept.
+ * Preserves the newest backup of each host's files, because the host may be down and unable to upload them again. Host files are stored
+ * with a full snapshot. If that snapshot will be deleted, the files are copied to the next full snapshot that is kept.
  */
 async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: CutoffContext): Promise<void> {
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);

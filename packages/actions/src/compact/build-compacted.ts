@@ -59,8 +59,8 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
 }
 
 /**
- * Builds the database of an interim full snapshot, whose only purpose is to shorten a long backup chain. The database is compacted during
- * the restore, so no second copy is written to disk.
+ * Builds the database for an interim full snapshot. Such a snapshot is built only so that restores have fewer deltas to apply. The database
+ * is compacted during the restore, so no second copy is written to disk.
  * @throws EtcdOpsError of restore; BOLT_DAMAGED.
  */
 export async function buildInterim(options: BuildOptions): Promise<Omit<BuiltStore, 'report'>> {

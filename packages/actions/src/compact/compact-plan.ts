@@ -13,7 +13,7 @@ import { parseDuration } from '@etcd-ops/texts/parse';
 import { compactRequestSchema, type CompactRequest } from './compact-request.ts';
 
 export interface CompactPlan {
-  /** The list of backup files. It omits the full snapshots whose history begins after the oldest revision that must be kept. */
+  /** The list of backup files. It omits full snapshots that are already compacted past the oldest revision that must be kept. */
   inventory: Inventory;
   plan: RestorePlan;
   /** Every revision from this one on can be restored from the new full snapshot. */
@@ -46,8 +46,8 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const holding: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // Full snapshots with too little history were omitted, so the remaining backups may not reach the newest revision. `allowOlder` prevents
-  // an error here. The check below then reports that there is too little history.
+  // Full snapshots with too little history were left out of the list, so the remaining backups may not reach the newest revision. With
+  // `allowOlder`, planning does not fail in that case. The check below then reports that the backups have too little history.
   const plan = await planRestoreFrom(store, holding, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);

@@ -1,9 +1,9 @@
 import { EtcdOpsError, unusableObjects, type Inventory, type RestorePlan } from '@etcd-ops/core';
 
 /**
- * Refuses to build a compacted full snapshot from a backup object that has failed verification. The new snapshot would hold the same
- * suspect data under a new key, and so would look intact.
- * @throws EtcdOpsError PROOF_FAILED, naming the first such object.
+ * Refuses to build a compacted full snapshot from a backup file that has failed verification. The new snapshot would hold the same suspect
+ * data, but would look intact, because the failure is recorded only for the original file.
+ * @throws EtcdOpsError PROOF_FAILED, naming the first file that failed verification.
  */
 export function refuseDoubts(
   { cluster, full, deltas }: Pick<RestorePlan, 'cluster' | 'full' | 'deltas'>,

@@ -25,9 +25,9 @@ export interface ResolvedCutoff extends Cutoff {
 }
 
 /**
- * Finds the oldest state to keep when older backups are erased. That state is the one that a restore to the cutoff time would produce.
- * Unlike a restore target, the cutoff may lie in a gap or before all backups.
- * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that several timelines have.
+ * Finds the oldest state to keep when the backups before a cutoff time are erased. This is the state that a restore to the cutoff time
+ * would produce. Unlike the target of a restore, the cutoff may lie before all backups, or in a period that no backup covers.
+ * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that exists in several histories (timelines).
  */
 export async function resolveCutoff(
   backups: ListedBackups,
@@ -77,9 +77,9 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
 }
 
 /**
- * Checks whether the capture of changes paused right after `revision`. A pause shows as a new epoch number in the next delta. If there was
- * a pause, returns the last revision that the watcher received while catching up. Changes made during a pause are timestamped when they are
- * received, so they may be older than their timestamps. Pauses inside a merged delta cannot be detected.
+ * Checks whether capturing changes from etcd was paused right after `revision`. If so, the next delta has a new epoch number. After a
+ * pause, this function returns the last revision that the watcher received while catching up. The revisions up to that one may be older
+ * than their timestamps, because a change is timestamped when it is received. Pauses inside a merged delta cannot be detected.
  */
 async function endOfCatchUp(
   { store, inventory, identities }: ListedBackups,

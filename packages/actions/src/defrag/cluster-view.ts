@@ -36,7 +36,7 @@ export async function readClusterView(
   return await observeCluster(reader, signal);
 }
 
-/** Works like `readClusterView`, but with the caller's reader, whose connections stay open. */
+/** Works like `readClusterView`, but uses the given `MemberReader` and leaves its connections open. */
 export async function observeCluster(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
   const facts = await reader.observe({ signal, hash: 'never' });
   if (facts.listFailure !== undefined) throw facts.listFailure;

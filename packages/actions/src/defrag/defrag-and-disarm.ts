@@ -5,8 +5,8 @@ import { NOSPACE_RECLAIM_BYTES_MIN } from './defrag-plan.ts';
 import { defragCluster, type DefragOptions, type DefragReport } from './defrag.ts';
 
 /**
- * Defragments a cluster, and disarms its NOSPACE alarm if all members are below their quota again. It does not matter whether this run
- * freed the space, an interrupted earlier run did, or the quota was increased.
+ * Defragments a cluster, and disarms its NOSPACE alarm if all members are below their quota again. The alarm is also disarmed if the space
+ * was freed by an interrupted earlier run, or if the quota was increased.
  * @throws EtcdOpsError as `defragCluster`.
  */
 export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptions): Promise<DefragReport> {

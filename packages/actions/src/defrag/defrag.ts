@@ -33,7 +33,7 @@ export interface DefragOptions {
   logger: Logger;
   /** The deadline for starting the defragmentation of another member. Undefined means no deadline. */
   startBeforeMs?: number | undefined;
-  /** Cancels the run between two members. A running defragmentation is always awaited. */
+  /** Cancels the run before the next member is defragmented. A defragmentation that has already started is always awaited. */
   signal: AbortSignal;
   onProgress?: (phase: LocalizedText) => void;
 }
@@ -65,8 +65,8 @@ const SNAPSHOT_TIMEOUT_MS = 900_000;
 /**
  * Defragments the members that would gain enough space, one at a time, and stops at the first problem.
  * @throws EtcdOpsError DEFRAG_REFUSED before or between members, with the list of members that are done. The error's `facts` have `isFull`
- * if NOSPACE is active and nothing can be freed. Also ETCD_* of the call that failed, and CANCELLED. The error is not retriable if a member
- * was skipped, or if it occurred between the start of a member's defragmentation and that member's recovery.
+ * if NOSPACE is active and nothing can be freed. Also ETCD_* of the call that failed, and CANCELLED. The error is not retriable in two
+ * cases: a member was skipped, or the error occurred while a member was being defragmented or had not yet recovered.
  */
 export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
   using reader = new MemberReader(cluster, { timeoutMs: options.requestTimeoutMs, electionMs: 0, quotas: false });
@@ -102,7 +102,7 @@ class DefragRun {
         this.#results.push(...open.map((member) => leftAlone(member, 'the time window is over')));
         return this.#report(view);
       }
-      // A full snapshot also uses disk space, so the next step is chosen again after it has finished.
+      // Wait for a running snapshot. The snapshot may use up disk space, so the next step is chosen again after the wait.
       if (hasWork && (await this.#isSnapshotOpen(view))) {
         await this.#waitForSnapshot();
         continue;
@@ -148,8 +148,8 @@ class DefragRun {
     const counts = await Promise.all(
       members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),
     );
-    // `isFullRunning` is deliberately the final check. If a full snapshot is requested after this check, the snapshot waits for the running
-    // defragmentation.
+    // `isFullRunning` is deliberately checked last, just before the defragmentation starts. A full snapshot that is requested after this
+    // check waits until the defragmentation has finished.
     return counts.some((count = 0) => count > 0) || (await this.#options.isFullRunning?.()) === true;
   }
 
@@ -185,7 +185,7 @@ class DefragRun {
       zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间${isMeasured ? '' : '（未测量）'}`,
     });
     const startedMs = monotonicMs(clock);
-    // The signal is not passed on, because cancelling the call would not stop etcd, and the run must know when etcd has finished.
+    // The abort signal is not passed to this call. Cancelling the call would not stop etcd, and we must know when etcd has finished.
     await defragmentMember(
       this.#reader.clientOf(member),
       { name: member.name, neededBytes },

@@ -15,8 +15,8 @@ export interface LackOfRoom {
 }
 
 /**
- * Checks whether the temporary database copy that a defragmentation writes would fill the member's disk. The hosts of a cluster are usually
- * alike. So if a disk cannot be measured, the fullest measured disk is used in its place.
+ * Checks whether the temporary database copy that a defragmentation writes would fill the member's disk. If the member's disk cannot be
+ * measured, the fullest disk of the other members is used as an estimate, because the hosts of a cluster are usually alike.
  */
 export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | undefined {
   const known =

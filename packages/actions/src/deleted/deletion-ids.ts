@@ -18,8 +18,8 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
   const { deletion, since } = request;
   if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
   const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
-  // Sort the ids by their leading revision, newest first. The database of a later state usually contains the earlier states too, so opening
-  // the latest state first saves restores.
+  // Sort the ids, which begin with a revision, newest first. The database that is restored for the newest deletion usually contains the
+  // earlier revisions too, so it can be reused for the older deletions.
   const ids =
     named?.toSorted((left, right) => Number.parseInt(right, 10) - Number.parseInt(left, 10)) ??
     (await idsSince(request, context));
@@ -55,8 +55,8 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const [gap] = found.gaps;
   if (gap !== undefined) throw unknownRevisions('REVISION_NOT_RESTORABLE', gap);
   if (found.deletions.length === 0) throw noneSince(found.since);
-  // Deletions whose keys exist again are skipped, because those keys may have been changed on purpose since. If that leaves no deletion,
-  // the newest one is used anyway, so that the user is told that its keys exist again.
+  // Skip the deletions whose keys exist again, because those keys may have been changed on purpose since. If all deletions are skipped, use
+  // the newest one anyway. The user then gets a report that the deleted keys exist again.
   const open = found.deletions.filter(({ state }) => state !== 'back');
   return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
 }

@@ -53,8 +53,8 @@ export async function deletionToUndo(
 type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDeletion };
 
 /**
- * Returns whether the deletion may have continued after the newest backup. It is false for a namespace or a CRD, because all their objects
- * are restored anyway.
+ * Returns whether more keys may have been removed by this deletion after the newest backup. Returns false for a deleted namespace or CRD,
+ * because all of its objects are restored, whether or not the backups show their removal.
  */
 async function mayHaveContinued(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
   if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
@@ -146,8 +146,8 @@ function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
 
 /**
  * Returns the deleted keys, each with the revision to restore it from. In a deletion of the type `series`, keys are deleted one by one, so
- * a key may have been edited after the deletion began. An edited key must be restored with its final value. The deltas are read to find
- * these edits, because deletion summaries omit them.
+ * a key may have been edited after the deletion began. An edited key must be restored with its final value. These edits are read from the
+ * deltas, because the stored summaries of deletions do not include edits.
  */
 async function withLastValues(
   deletion: ListedDeletion,
@@ -188,8 +188,8 @@ function unknownId(id: string): EtcdOpsError {
 }
 
 /**
- * Builds the error for a deletion alarm that protected (pinned) a revision, but matches no deletion. The alarm may be about a scale-down,
- * but the pin does not record the cause.
+ * Builds the error for the id of a deletion alarm that matches no deletion in the backups. The only trace of the alarm is its pin, which
+ * protects a revision from garbage collection. The alarm may have been caused by a scale-down, but the pin does not record the cause.
  */
 function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [

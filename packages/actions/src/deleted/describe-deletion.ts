@@ -75,8 +75,8 @@ export async function describeDeletions(
 }
 
 /**
- * Returns the removed keys of a deletion, without routine objects that controllers replace. If the whole deletion is routine, all its keys
- * are returned.
+ * Returns the keys that a deletion removed, except objects that Kubernetes controllers routinely delete and replace. If the deletion
+ * removed only routine objects, all of its keys are returned.
  */
 function lastingOf({ removals, isRoutine }: ListedDeletion): readonly SummaryRemoval[] {
   return isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);

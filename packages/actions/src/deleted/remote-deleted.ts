@@ -1,7 +1,7 @@
 import { deletedAnswerSchema, readPages, type Bus, type DeletedList, type DeletedRequest } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 
-/** Asks a restorer over NATS to list the deletions in the backups. */
+/** Lists the deletions in the backups by sending a NATS request to the restorer, the service that reads backups. */
 export async function deletedOverNats(
   bus: Bus,
   request: DeletedRequest,

@@ -32,8 +32,8 @@ export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundRe
   >;
 
 /**
- * Carries out the plan of `etcd-ops ensure`, which checks a member's data directory before etcd starts. Restores the member into its data
- * directory, if the plan says so. Previous data is moved aside, and moved back if the restore fails.
+ * Carries out the plan of `etcd-ops ensure`, which checks a member's data directory before etcd starts. If the plan requires a restore, the
+ * member's data directory is restored. The existing data is first moved aside, and is moved back if the restore fails.
  * @throws EtcdOpsError of the restore.
  */
 export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Promise<Ensured> {

@@ -65,7 +65,7 @@ function decideHealthy(
   if (facts.isRemoved === true) return REMOVED;
   if (backup === undefined) return { action: 'leave', warnings };
   const head = backup.plan.revision;
-  // If the WAL was not replayed, each entry that is missing from the database may become a revision when etcd starts.
+  // If the WAL was not replayed, use an upper bound: each WAL entry that is not in the database yet may add one revision when etcd starts.
   const reachable = facts.startRevision ?? facts.revision + facts.entriesAhead;
   if (reachable >= head) {
     const differs =

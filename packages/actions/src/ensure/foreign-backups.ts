@@ -42,8 +42,8 @@ export function whyForeign(
     (['host', 'clusterId', 'machine'] as const).some(
       (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
-  // Only consider backup histories (timelines) that began before the newest daemon started writing. If that daemon continued an existing
-  // timeline, it is backing up the same cluster from a new host.
+  // Only consider backup histories (timelines) that began before the most recent daemon started writing to the repository. If that daemon
+  // added to an existing timeline instead of starting its own, it is backing up the same cluster from a new host.
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {
@@ -57,7 +57,7 @@ export function whyForeign(
 }
 
 /**
- * Returns whether a daemon has started writing backups of a cluster with different addresses to the repository. If so, `whyForeign` decides
+ * Returns whether a second cluster, with different addresses, has begun to be backed up to this repository. If so, `whyForeign` decides
  * which of the two clusters the backups belong to.
  */
 export function isTakeover({ before, now }: LostState, writers: readonly WriterEntry[]): boolean {

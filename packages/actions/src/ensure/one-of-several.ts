@@ -20,8 +20,8 @@ export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): 
 }
 
 /**
- * The advice for a member without data. A new cluster may be backed up before all its members have started. The empty directory of a member
- * that starts late then looks like lost data.
+ * The advice for a member without data that may be starting for the first time. A new cluster may be backed up before all its members have
+ * started. The empty directory of a member that starts late then looks like lost data.
  */
 const FIRST_START = {
   en: 'If this member starts for the first time, give --initial-cluster-state=existing to the ensure command. The data directory then stays empty, and the member gets its data from the other members. Remove the flag once the member has started. ',

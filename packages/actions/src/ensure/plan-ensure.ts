@@ -153,8 +153,8 @@ async function nextStep(
 }
 
 /**
- * Warns of each unresolved data loss, in which etcd restarted without its data. The data directory may look intact even though etcd created
- * it, empty, at that restart.
+ * Returns a warning for each time that etcd restarted without its data, unless that data loss has been resolved. The warning is needed even
+ * if the data directory looks intact, because etcd may have created a new, empty directory at that restart.
  */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
@@ -173,8 +173,8 @@ export function inventoryOf(backups: Repository): Inventory {
 }
 
 /**
- * Finds the newest restorable state. Missing backups are tolerated here, because an intact etcd may start without them and a restore checks
- * again.
+ * Finds the newest restorable state. It is not an error here if there is no backup: an intact etcd may start without one, and a restore
+ * does its own check.
  */
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
@@ -238,7 +238,7 @@ function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: re
 /** Checks that a restore is safe, and chooses its source: the backups, or a newer state salvaged from the damaged directory. */
 async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, signal: AbortSignal): Promise<EnsureStep> {
   const { dataDir, state, reason, request, members, backups, newest } = wanted;
-  // An intact database is replaced only if it is an old copy of the backed-up data. So check that the database has no writes that differ
+  // An intact database may be replaced only if it is an outdated copy of the backed-up data. Check that it contains no writes that differ
   // from the backups. This check is skipped for the backups of other tools.
   if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
     const { store, inventory, identities } = backups;
@@ -268,7 +268,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const notes = salvaged?.notes ?? [];
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
-    // Keep the warnings about revisions that were captured, but that can be restored neither from the backups nor from the directory.
+    // Keep the warnings about changes that the daemon captured from etcd, but that are neither in the backups nor in the data directory.
     const beyond = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
     if (beyond.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
     return { ...wanted, salvaged, warnings: [...notes, ...beyond] };

@@ -73,7 +73,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
     },
   });
   await context.onRecord?.(recordAt('done'));
-  // The old data directories may have been empty. In that case, only the restored data shows that this etcd belongs to Kubernetes.
+  // Detect Kubernetes from the restored data too. The hosts' old data directories may have been empty, and so may not have shown it.
   const mayHideKubernetes =
     steps.includes('swap') &&
     !plan.isKubernetes &&
@@ -171,8 +171,8 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
 }
 
 /**
- * For `recover undo`, copies the data that the earlier recovery moved aside on each host to this machine. A host is skipped if that data
- * belongs to another cluster.
+ * For `recover undo`, which reverts an earlier recovery, copies each host's previous data directory to this machine. These are the
+ * directories that the earlier recovery moved aside. A host is skipped if its directory belongs to another cluster.
  */
 async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   const { plan, record, scratch } = run;

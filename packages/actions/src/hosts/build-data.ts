@@ -37,8 +37,9 @@ export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string
 
 /**
  * Builds the database that all members receive in a recovery, in the local directory `scratch`. The database is normally built from the
- * backups. When the command recovers a lost quorum or reverts an earlier recovery, the source can also be the newest usable copy of a
- * member's data directory (a "disk"). The revision is bumped to `raisedTo`, which is higher than any revision that clients may have seen.
+ * backups. To recover a lost quorum or to revert an earlier recovery, it can instead be built from a member's data directory (a "disk").
+ * The newest usable directory is then chosen. The revision is bumped to `raisedTo`, which is higher than any revision that clients may have
+ * seen.
  */
 export async function buildData(
   plan: RebuildPlan,
@@ -147,8 +148,8 @@ async function planNewestDisk(
     await context.onProgress({ kind: 'note', text: message });
     return undefined;
   }
-  // The last note compares the chosen data directory with the backups. Reverting an earlier recovery does not use the backups, so the note
-  // is omitted in that case.
+  // Show the notes that explain which data directory was chosen. The last note compares that directory with the backups. It is omitted when
+  // an earlier recovery is being reverted, because the backups are not used then.
   for (const note of choice.notes.slice(0, record.undoes && -1)) {
     await context.onProgress({ kind: 'note', text: named(note) });
   }

@@ -22,7 +22,9 @@ export interface BuiltData {
   bytes: number;
   /** The checksum has the format of `cksum`. */
   checksum: string;
-  /** The content of a small marker file in `member`, by which a resumed recovery recognises the data that it has already installed. */
+  /**
+   * The content of a small marker file in the `member` directory. A resumed recovery uses it to recognise data that is already installed.
+   */
   receipt: string;
   target: EtcdTarget;
 }
@@ -37,9 +39,11 @@ const SEND_BYTES = 256 * 1024;
 
 /**
  * This script receives a member's new database on its standard input, writes the raft files beside it, and prints the database's checksum.
- * The script takes no lock, so that a hanging transfer cannot block the next run. This is safe, because each run has its own directory. The
- * file is synced during the transfer, because one large sync at the end would stall an etcd that is still running on that disk. `sync`
- * needs `-d`, because the Rust version of coreutils otherwise flushes all disks.
+ *
+ * The script takes no lock, so that a hanging transfer cannot block the next run. This is safe, because each run has its own directory.
+ *
+ * The database is synced to disk repeatedly during the transfer. One large sync at the end would stall an etcd that is still running on
+ * that disk. `sync` needs `-d`, because the Rust version of coreutils otherwise flushes all disks.
  */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"
@@ -68,8 +72,8 @@ export async function sendData(
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
     await using file = await open(database);
-    // The data is sent to all hosts in parallel, so use only one buffer for each host. ssh has its own buffer, and keeps sending while ours
-    // is refilled.
+    // Use only one buffer for each host, because the data is sent to all hosts in parallel. ssh has its own buffer, and keeps sending while
+    // this buffer is refilled.
     const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
     for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }

@@ -14,8 +14,9 @@ export interface KubernetesFacts {
    */
   isKubernetes: boolean;
   /**
-   * The addresses of API servers on other hosts, which a recovery cannot stop. An empty list also calls for a warning: either the search
-   * did not finish, or the data belongs to Kubernetes but no API server was found. Undefined means that there is nothing to warn about.
+   * The addresses of API servers that run outside the etcd hosts, where a recovery cannot stop them. The user is warned whenever this field
+   * is set, even to an empty list. An empty list means that the search did not finish, or that the data belongs to Kubernetes but no API
+   * server was found.
    */
   otherApiServers: string[] | undefined;
 }

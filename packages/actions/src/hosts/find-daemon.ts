@@ -12,8 +12,8 @@ part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "
 
 /**
  * Returns whether a backup daemon will back up the recovered cluster, so that the recovery can wait for that backup. `writers` are the
- * heartbeat records of active daemons in the store. The records are not enough, so the hosts are checked too. A record remains for some
- * minutes after its host is lost, and a standby daemon has no record. `isAllNew` means that every host replaces a lost host.
+ * heartbeat records that active daemons write to the store. These records can mislead: a record remains for some minutes after its host is
+ * lost, and a standby daemon has none. The hosts are therefore checked too. `isAllNew` means that every host replaces a lost host.
  * @param lost The members that are left out or replaced.
  */
 export async function findDaemon(
@@ -38,8 +38,8 @@ export async function findDaemon(
     if (state !== undefined) {
       return state.bootedAtMs > modifiedAtMs;
     }
-    // A daemon with a loopback endpoint must run on the host of a member. However, this daemon was not found on any host that the recovery
-    // has connected to.
+    // At this point, the daemon was not found on any host that the recovery has connected to. If the daemon reaches etcd at a loopback
+    // address, it must be on the host of another member.
     const isBesideMember = endpoints.some((url) => /\/\/(?:127\.0\.0\.1|localhost|\[::1\]):/.test(url));
     return lost.some(({ name }) => name === host || isBesideMember);
   };

@@ -42,7 +42,8 @@ export async function findHosts(
       ...(isRecordNewerThanBackups ? record.members : []),
       ...site.hosts.flatMap(({ running }) => running?.members ?? []),
       ...(known.recorded?.members ?? []),
-      // After a data loss, the backups may list only a member that restarted empty.
+      // If a member has restarted without its data, the newest backups may list only that member. So add the members from before the data
+      // loss.
       ...(hasOpenLoss ? (known.recorded?.former ?? []) : []),
     ].filter(({ name }) => name !== '');
   };

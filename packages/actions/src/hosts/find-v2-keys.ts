@@ -44,7 +44,7 @@ async function readFromDisk(
   { signal, tempDir }: HostsContext,
 ): Promise<string[]> {
   await using scratch = await makeScratch(tempDir);
-  // A new member has no raft snapshot yet, so the copy would not create this directory.
+  // Create the `snap` directory. Copying the member's files does not create it if the member is new and has no raft snapshot yet.
   await makeDirectories(`${scratch.path}/member/snap`, 0o700);
   const folders = keptAs === undefined ? currentFolders(host) : keptFolders(host, keptAs);
   await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...folders, isLogOnly: true });

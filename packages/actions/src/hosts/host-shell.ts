@@ -34,8 +34,8 @@ export interface ScriptOptions {
 
 /**
  * This command reads a script as one line of its standard input, and runs it. This keeps the script out of command lines and away from the
- * login shell. It also prevents half of a script from running if the connection breaks. If sudo needs no password, it leaves the password
- * line unread. The command therefore skips all lines before the script.
+ * login shell. It also prevents half of a script from running if the connection breaks. The sudo password is sent on a line before the
+ * script, and sudo does not read that line if it needs no password. The command therefore skips all lines before the script.
  */
 const RUN_SCRIPT_LINE = [
   'sh',

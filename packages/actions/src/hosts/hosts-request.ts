@@ -28,7 +28,9 @@ export interface HostsRequest {
 export interface RebuildRequest extends HostsRequest, ResumeChoice {
   action: HostAction;
   wanted: WantedRestore;
-  /** The flags that selected the state to restore, as the user typed them. An interrupted recovery is resumed if it had the same flags. */
+  /**
+   * The flags that selected the state to restore, as the user typed them. An interrupted recovery is resumed if it used these same flags.
+   */
   targetFlags: readonly string[];
   /** Additional members that are listed neither in the backups nor on the hosts. */
   initialCluster?: string | undefined;
@@ -40,7 +42,7 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   connect: Connect;
   /** Set if the bucket is read as it was at this earlier time (`--store-as-of`). The recovery then cannot wait for a new backup. */
   storeAsOfMs?: number | undefined;
-  /** True if ssh may prompt on the terminal. The hosts are then connected one at a time. */
+  /** True if ssh may prompt on the terminal. In that case, the command connects to one host at a time. */
   isInteractive?: boolean | undefined;
   /** Asks the user whether unreachable hosts are off. Without this callback, only the hosts in `stopped` are left out. */
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;

@@ -23,8 +23,9 @@ const START = {
 };
 
 /**
- * Starts a member that has just been added to the cluster. etcd reads the initial cluster settings only when it has no data. They are
- * therefore overridden for this one start, and the host's own configuration applies again afterwards. The host's API server stays stopped.
+ * Starts a member that has just been added to the cluster. The member's `--initial-cluster` settings are overridden for this one start.
+ * That is enough, because etcd reads those settings only when it has no data. The host's own configuration applies again afterwards. The
+ * host's API server stays stopped.
  */
 export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: Wait): Promise<void> {
   const { etcd } = host;
@@ -46,8 +47,8 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   await host.change(START[kind as keyof typeof START], { id, text });
   const hasJoined = (seen: RunningCluster): boolean => seen.members.some((one) => one.id === own.id && one.name !== '');
   await awaitEtcd(host, wait, hasJoined);
-  // Stop the pod explicitly. The kubelet would also restart the pod when its manifest changes, but that restart must be complete before the
-  // member is promoted to a voter.
+  // Stop the pod explicitly, instead of waiting for the kubelet to notice the changed manifest and restart the pod. The restart must be
+  // complete before the member is promoted to a voter.
   if (kind === 'pod') await stopEtcd(host);
   if (config !== undefined) await host.change(`rm ${file}`);
   await startService(host, etcd.service);

@@ -43,8 +43,8 @@ export interface MemberHost extends MemberSpec {
 export interface RunningCluster {
   clusterId: bigint;
   /**
-   * The member list. A member publishes its name and client URLs through raft, so a member that is listed with a name and client URLs has
-   * been part of a quorum.
+   * The member list. If a member is listed with a name and client URLs, it has been part of a quorum, because a member publishes these
+   * values through raft.
    */
   members: (MemberSpec & { id: bigint; clientUrls: string[]; isLearner: boolean })[];
 }
@@ -164,8 +164,8 @@ export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise
 }
 
 /**
- * If the host's most recent recovery was for a different etcd, this script moves that recovery's progress record to a separate file. That
- * recovery can then still be finished or reverted.
+ * This script preserves the progress record of the host's most recent recovery, if that recovery was for a different etcd on the host. The
+ * record is moved to a separate file, so that the other recovery can still be finished or reverted.
  */
 const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECORD_FILE}"; then
   put "$root${RECORD_FOLDER}/$other.json" <"$root${RECORD_FILE}"

@@ -52,9 +52,9 @@ export async function fetchStatuses(site: HostSite, signal: AbortSignal): Promis
 }
 
 /**
- * Checks that a majority of all known members share one member list and have a leader. Having a leader is not enough, because a member that
- * restarted empty is the leader of its own cluster. If a member returned no status, it is probed separately, because it may just be slow or
- * require a login.
+ * Checks that a majority of all known members report the same member list and have a leader. Having a leader is not enough, because a
+ * member that restarted without its data is the leader of its own cluster. A member that returned no status may just be slow or require a
+ * login, so its metrics are checked for a leader instead.
  */
 export async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;

@@ -181,8 +181,8 @@ async function planRecovery(
   await refuseRunningOriginals(standIns);
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
   if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
-    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, a repair without an outage
-    // cannot be ruled out.
+    // Make sure that the outage is necessary: `readLastState` throws if the cluster can be repaired while it keeps running. If the members
+    // cannot be queried, that cannot be ruled out, so the recovery is refused too.
     const { cluster } = await readLastState(site.accessTo(hosts), context.signal);
     if (isEtcdOpsError(cluster)) throw cluster;
   }
@@ -200,8 +200,8 @@ async function planRecovery(
   const absent = new Map(
     [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
-  // Check whether clients never used the cluster that an earlier recovery created. If so, a later `recover undo` must return to the data
-  // from before that earlier recovery.
+  // An earlier recovery may have created a cluster that no client ever used. In that case, `recover undo` must revert both recoveries, and
+  // return to the data from before the earlier one.
   const open = earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
   const lost = [...absent.values(), ...standIns.replaced];
   const hasDaemon = await findDaemon(

@@ -54,8 +54,8 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
     });
   }
   if (isUnchanged) return { kind: 'interrupted' };
-  // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. Only the point
-  // in time that --time selected is kept from the interrupted run.
+  // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. With --time, it
+  // keeps the point in time that the interrupted run selected.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
@@ -80,13 +80,13 @@ export function planResume({ site: { record, hosts } }: ObservedState): StepPlan
     : undefined;
 }
 
-/** Returns whether clients may have used the recovered cluster, even if the command was interrupted before it recorded the start. */
+/** Returns whether clients may have used the recovered cluster. It also detects a start that an interrupted recovery did not record. */
 export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
   const hasWritten = (observed.liveRevision ?? 0) > (record.raisedTo ?? Infinity);
   return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
 }
 
-/** Returns whether a recovery is still keeping the cluster down. That is so if it has stopped most etcd members, or all API servers. */
+/** Returns whether a recovery is still keeping the cluster down: it has stopped at least half of the members, or all API servers. */
 function isHalted({ site: { hosts } }: ObservedState): boolean {
   const apiServers = hosts.flatMap(apiServersOf);
   return (

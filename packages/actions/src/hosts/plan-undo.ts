@@ -38,8 +38,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }
-  // List the original members of the recovered cluster, to detect members that joined afterwards. If an unfinished `recover undo` has left
-  // a host out, that host still counts as an original member.
+  // List the members with which the recovered cluster started, to detect members that joined afterwards. The list includes the hosts that
+  // an unfinished `recover undo` has left out.
   const own = [...record.members, ...(undoes ? record.absent : [])];
   const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
   const joined = hosts.find(

@@ -53,8 +53,8 @@ interface Replacement {
 /** The plan of a member replacement over SSH. Disposing of the plan releases the locks on the hosts. */
 export interface ReplacePlan extends Replacement, AsyncDisposable {
   /**
-   * The changes to the member list. They are absent if something else must be handled first: an interrupted join, or a learner that is only
-   * a placeholder for another missing member.
+   * The planned changes to the member list. They are undefined if an interrupted join must be finished first. They are also undefined if
+   * the cluster has a placeholder for another missing member. A placeholder is a learner that never starts.
    */
   changes: MemberRecoveryPlan | undefined;
   result: MemberRecoveryResult;
@@ -103,7 +103,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(found))) ||
     targets.some(({ host }) => host !== undefined && isJoining(host, cluster));
   const planned = isDeferred ? undefined : await orError(() => planChanges(found, context));
-  // If a run was interrupted after the promotion, only the cleanup remains.
+  // If an earlier run was interrupted after it promoted the new member to a voter, only the cleanup remains to be done.
   const hasRemains =
     sound.some(({ disk }) => disk.hasSnapshot) || othersAbsent(found).length < (site.record?.absent.length ?? 0);
   if (isEtcdOpsError(planned) && !(planned.code === 'NOTHING_TO_DO' && hasRemains)) throw planned;
@@ -136,8 +136,8 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // If other members are still missing, add a learner as their placeholder, which triggers the alert about them. Do not wait for the API
-  // server to start first.
+  // If other members are still missing, add a placeholder for them: a learner that never starts, and so triggers the alert about missing
+  // members. The placeholder is added without waiting for the API server to start.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,

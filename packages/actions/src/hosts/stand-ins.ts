@@ -25,7 +25,8 @@ export function findStandIns(
   { action, ssh }: Pick<RebuildRequest, 'action' | 'ssh'>,
 ): StandIns {
   const members = recorded?.members ?? [];
-  // After a data loss, the backups may list only a member that restarted empty. The other members are then recorded as former members.
+  // If a member has restarted without its data, the newest backups may list only that member. The backups then list the other members as
+  // former members.
   const isRecorded = (one: MemberSpec): boolean =>
     [...members, ...(recorded?.former ?? [])].some((member) => isSameMember(member, one));
   const hosts = site.hosts.filter(

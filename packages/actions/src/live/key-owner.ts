@@ -61,8 +61,8 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
-    // The first key with the prefix is a custom resource, which the console may write. That conclusion extends to the other keys only if
-    // the prefix covers just this one kind of custom resource.
+    // The first key with the prefix is a custom resource, which the console may write. The other keys with the prefix may be written too,
+    // but only if the prefix covers nothing but this kind of custom resource.
     const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }
@@ -74,8 +74,8 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // The user may not read this key, but may still be allowed to write below the prefix. To be safe, assume that an API server uses
-          // the prefix.
+          // The etcd user may not read the key that would show whether an API server uses this prefix, but may still be allowed to write
+          // below the prefix. To be safe, assume that an API server uses the prefix.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

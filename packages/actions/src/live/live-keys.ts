@@ -67,7 +67,10 @@ export class LiveKeys {
     }
   }
 
-  /** Measures the space that keys use. Identical requests share one measurement, because it lists all keys and cannot be cancelled. */
+  /**
+   * Measures the space that keys use. Identical requests share one measurement, because a measurement lists all keys and cannot be
+   * cancelled.
+   */
   async usage(query: LiveUsageQuery): Promise<Usage> {
     const question = JSON.stringify(query);
     const running = this.#usages.get(question) ?? this.#measure(query).finally(() => this.#usages.delete(question));
@@ -99,7 +102,8 @@ export class LiveKeys {
 
   /**
    * Returns the uncompacted versions of a key. For an existing key, these are the versions since its creation. For a deleted key, all
-   * versions are returned. `begins` says why the list has no older versions. The value `cut` means that `VERSIONS_MAX` was reached.
+   * versions are returned. The result's field `begins` says why the list has no older versions. It is `cut` if the list has reached
+   * `VERSIONS_MAX`.
    */
   async history({ key }: { key: string }): Promise<LiveHistory> {
     const bytes = keyBytes(key);

@@ -9,7 +9,7 @@ import type { LiveEtcd } from './live-etcd.ts';
 const LEASES_MAX = 500;
 const EXAMPLES_MAX = 5;
 /**
- * The list of leases is cached for this time, multiplied by the number of leases. Listing needs one call to etcd for each lease, so this
+ * How long the list of leases is cached, per lease in the list. Building the list takes one call to etcd for each lease, so this value
  * limits the load on etcd to 25 calls a second.
  */
 const FRESH_MS_PER_LEASE = 40;
@@ -87,7 +87,7 @@ export class LeaseAdmin {
       return { id: action.id };
     }
     const { TTL, keys } = await this.#facts(ID);
-    // An expired lease is not reported here, because etcd returns the error when the lease is revoked.
+    // An expired lease is not treated as an error here, because etcd reports that error itself when the lease is revoked.
     const hasEnded = Number(TTL) < 0;
     if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) {
       throw new LiveChangeError('LEASE_CHANGED');

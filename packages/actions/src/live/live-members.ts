@@ -11,8 +11,8 @@ import { describeProblem, judgeHealth, lowestQuota } from '@etcd-ops/health';
 import type { ClusterMember, LiveMembers } from './schemas/live-admin.ts';
 
 /**
- * Reads the members' health for the console. The page polls every few seconds, so two costly checks are skipped. One is HashKV. The other
- * compares what each side of a split brain has written (`split: 'sides'`).
+ * Reads the members' health for the console. The page polls every few seconds, so two costly checks are skipped: comparing the members'
+ * HashKV, and finding out what each side of a split brain has written (`split: 'sides'`).
  */
 export async function liveMembers(access: EtcdAccess, flags: readonly string[]): Promise<LiveMembers> {
   return describeMembers(assessCluster(await readMembers(access, { hash: 'never', split: 'sides' })), flags);

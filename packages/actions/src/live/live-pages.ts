@@ -27,8 +27,8 @@ const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exac
 export interface WatchedChanges {
   events: ChangesEvent[];
   /**
-   * The revision from which the next poll continues if nothing changed. The poll cannot continue from the most recent change, because that
-   * revision may have been compacted.
+   * The revision from which the next poll continues if no watched key has changed. The next poll cannot start at the revision of the most
+   * recent change, because that revision may have been compacted.
    */
   quietUntil?: string;
   /** etcd ended the watch. */

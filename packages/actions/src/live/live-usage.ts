@@ -24,9 +24,9 @@ export interface MeasurableKeys {
 }
 
 /**
- * Estimates the space used on one level of the console's usage map, in a running cluster. The parts of a level are folders, kinds,
- * namespaces or single keys. It counts all keys, and reads an evenly spaced sample of each part's values. With up to a few thousand keys,
- * all values are read.
+ * Estimates the space used by each entry on one level of the console's usage map, in a running cluster. An entry is a folder, kind,
+ * namespace or single key. All keys are counted, but only an evenly spaced sample of each entry's values is read. If there are no more than
+ * a few thousand keys, all values are read.
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);
@@ -78,8 +78,8 @@ interface Rest {
 }
 
 /**
- * Counts the keys in each part (folder, kind or namespace) of a level. Parts with few keys are returned first. They need fewer value reads
- * than their share, which leaves more reads for the larger parts.
+ * Counts the keys in each entry (folder, kind or namespace) of a level of the usage map. The entries with few keys are returned first. The
+ * caller can read only a limited number of values, and gives the reads that the small entries do not need to the larger entries.
  */
 export async function countKeys(
   moment: MeasurableKeys,
@@ -92,7 +92,7 @@ export async function countKeys(
   for await (const { key } of moment.keys(range)) {
     const part = partOf(key);
     if (part === undefined) continue;
-    // Single keys are sampled together.
+    // The keys that are listed individually on this level share one sample.
     const name = part.isKey ? 'keys' : part;
     let group = groups.get(name);
     if (group === undefined) {

@@ -13,8 +13,8 @@ const TEXT_MAX = 300;
 type Change = LiveChanges['changes'][number];
 
 /**
- * Yields the changes below a prefix as they happen, starting at the current revision or where the browser stopped. It ends when etcd closes
- * the connection. The browser then reconnects, and sends the last revision that it has received.
+ * Yields the changes below a prefix as they happen. The watch starts at the current revision, or after the last revision that the browser
+ * has received. It ends when etcd closes the connection. The browser then reconnects, and continues from its last revision.
  */
 export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: WatchStart): AsyncGenerator<ChangesEvent> {
   const range = rangeOf(prefix);

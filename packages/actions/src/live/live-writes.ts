@@ -21,8 +21,8 @@ const UNDO_BYTES_MAX = 4_000_000;
 const DELETION_MS_MAX = 120_000;
 
 /**
- * Options for the undo data of a write. A write returns the old values, so that it can be undone. The old values of Secrets are returned
- * only if `reveals` is set, so that a write cannot leak them.
+ * A write from the console returns the old values, so that the user can revert it. The old values of Secrets are returned only if `reveals`
+ * is set, so that a write cannot leak them.
  */
 interface UndoOptions {
   reveals: boolean;

@@ -38,7 +38,7 @@ export interface Live {
   readonly running: RunningKeys;
   /**
    * Returns the connection that undelete and rollback use. It stays open until `opened` is disposed.
-   * @param writer Set for a request that writes. A fleet records its user in the audit trail.
+   * @param writer The user who makes the request, if the request writes to etcd. A fleet records this user in its audit trail.
    */
   undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }

@@ -70,8 +70,9 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
 }
 
 /**
- * Warns of what may block a join: an existing learner, or a single member that is unreachable at its listed peer URL.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when a lone member on this host does not listen at its listed peer URL.
+ * Warns of what may keep a new member from joining: the cluster already has a learner, or its only member is unreachable at its listed peer
+ * URL.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED if the only member runs on this host and does not listen at its listed peer URL.
  */
 async function checkJoin(cluster: Assessment, { access, onProgress }: MemberContext): Promise<void> {
   const learner = cluster.members.find(({ isLearner }) => isLearner);
@@ -100,9 +101,9 @@ function mayGetName({ members }: Assessment, word: string): boolean {
 }
 
 /**
- * Decides whether to compare the members' hashes before a change. A new learner copies the leader's data, so before adding one, the hashes
- * are compared no matter how long that takes. Before a leader transfer or a backup, the user's `--hash` mode applies. With `--hash never`,
- * the hashes are never compared.
+ * Decides whether to compare the members' hashes before a change. Before a learner is added, the hashes are compared however long that
+ * takes, because the learner will copy the leader's data. Before a leader transfer or a backup, the user's `--hash` mode applies. With
+ * `--hash never`, the hashes are not compared in either case.
  */
 function hashFor(
   { hash, backup }: SettledChangeRequest,

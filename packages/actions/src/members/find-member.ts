@@ -51,7 +51,8 @@ export function requireMember<Member extends MemberInfo>(
 
 export function unknownMember(members: readonly MemberInfo[], word: string, hint = { en: '', zh: '' }): EtcdOpsError {
   const names = members.map(memberName);
-  // Names that differ only in digits are not suggested. Otherwise, repeating `remove etcd02` would suggest removing etcd01.
+  // Do not suggest a name that differs from the given name only in digits. Otherwise, a user who runs `remove etcd02` twice would be
+  // advised to remove etcd01.
   const letters = (name: string): string => name.replaceAll(/\d+/g, '0');
   const nearest = nearestName(
     word,

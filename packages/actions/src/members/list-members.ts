@@ -98,7 +98,7 @@ export function describeMember(member: AssessedMember): {
  */
 export function membersNotes(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
   const { equal, facts, advice, members } = cluster;
-  // In a split brain, only the sides are described here. The repair commands are in the error that is printed after the table.
+  // In a split brain, the notes only describe each side of the split. The repair commands are in the error that is printed after the table.
   if (facts.sides !== undefined) return splitSentences(facts.sides);
   const { en, zh } = equal.reason;
   const hasFailed =

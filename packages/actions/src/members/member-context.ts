@@ -60,8 +60,8 @@ export class ClusterSession implements Disposable {
   readonly reader: MemberReader;
 
   /**
-   * @param known An earlier health assessment. The members in it are queried too, because the members at the configured endpoints may get
-   * removed.
+   * @param known An earlier health assessment. Its members are queried in addition to the configured endpoints, because the change may
+   * remove the members at those endpoints.
    */
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
@@ -87,8 +87,8 @@ export class ClusterSession implements Disposable {
   }
 
   /**
-   * Takes a full snapshot. Two cases require a member of the majority as the source: the members' data differs, or none of the configured
-   * endpoints belongs to the majority.
+   * Takes a full snapshot. The snapshot must be taken from a member of the cluster's majority in two cases: the members' data differs, or
+   * none of the configured endpoints belongs to the majority.
    */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({

@@ -124,8 +124,8 @@ export function requireReachablePeers(cluster: Assessment, peerUrls: readonly st
     throw refused({ en: wrong.message.en.slice(0, -1), zh: wrong.message.zh.slice(0, -1) }, wrong);
   }
   const [only, ...others] = cluster.members;
-  // Refuse if the only member is listed at etcd's default peer URL, on localhost, and the new member is on another host. Other loopback
-  // URLs pass, because users choose them on purpose to run several members on one host.
+  // Refuse if the only member is listed at etcd's default peer URL on localhost, and the new member is on another host. Other loopback URLs
+  // are accepted, because users choose them on purpose to run several members on one host.
   if (others.length === 0 && isAmong(DEFAULT_PEER_URL, only!.peerUrls) && !peerUrls.some(dialsOwnHost)) {
     throw notListening(only!);
   }
@@ -187,7 +187,7 @@ export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
     en: `A new member copies the leader's data, which is not known to be intact (${equal.reason.en})`,
     zh: `新成员会复制 leader 的数据，而无法确定其数据完好（${equal.reason.zh}）`,
   };
-  // The advice offers to skip the comparison only if no difference is known.
+  // The error suggests skipping the hash comparison only if the members' data is not already known to differ.
   if (equal.value !== 'no') throw refused(message, UNCOMPARED);
   throw refused(message, majority.length === 0 ? wayOutOf(cluster, 'members-differ') : { manual: GIVE_ENDPOINTS });
 }

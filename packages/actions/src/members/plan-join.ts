@@ -49,7 +49,8 @@ export function planJoin(
   const wordOf = memberWords([...others, { id: 0n, name: spec.name }]);
   const named = others.map(({ id, peerUrls }): MemberSpec => ({ name: wordOf(id), peerUrls }));
   const own = urlsOf(spec.name, options.clientUrls) ?? spec.peerUrls.map((url) => url.replace(/:\d+\/?$/, ':2379'));
-  // The other members' client URLs have no effect here, and may all be equal, because etcd advertises http://localhost:2379 by default.
+  // Leave out the client URLs of the other members. A join does not need them, and they may be duplicates, because etcd advertises
+  // http://localhost:2379 by default.
   const clientUrls = [...named, { name: spec.name, peerUrls: own }];
   const [start] = planStart(
     {

@@ -22,13 +22,13 @@ import { requireChangeable, refused, UNCOMPARED } from './plan-change.ts';
 export interface PromoteOptions {
   timeoutMs: number;
   hash: HashMode;
-  /** Whether every leader since the learner was added has had the majority's data. */
+  /** Whether the learner can only have copied correct data: every leader since it was added has had the same data as the majority. */
   isSourceSound?: boolean;
 }
 
 /** Number of inconclusive comparisons after which a learner that has caught up is refused. */
 const COMPARISONS_MAX = 5;
-/** The pause between two comparisons, as a multiple of the time that one took. A member serves no writes while it hashes. */
+/** The pause between two hash comparisons, as a multiple of a comparison's duration. A member serves no writes while it hashes. */
 const REST_FACTOR = 4;
 
 /**

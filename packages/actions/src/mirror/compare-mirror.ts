@@ -3,7 +3,7 @@ import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-clien
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
 
-/** The retry interval while the revision that the mirror has reached is not in the backups yet. It will be in the next delta. */
+/** How often to check whether the revision that the mirror has reached is in the backups. It may arrive only with the next delta. */
 const STORED_POLL_MS = 1_000;
 
 /**
@@ -14,7 +14,7 @@ const STORED_POLL_MS = 1_000;
 export async function compareMirror(context: MirrorContext): Promise<MirrorComparison> {
   const { name, keys, source, target, targetRevision, waitMs, signal } = await loadBegunMirror(context);
   const checkpoint = target.checkpoint!;
-  // The target matches no source revision during a full copy, or while only a `part` of a large revision has been written.
+  // While the mirror is copying all keys, or has written only a `part` of a large revision, the target equals no revision of the source.
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message:

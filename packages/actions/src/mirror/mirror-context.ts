@@ -11,8 +11,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
 /**
- * The maximum number of attempts to write an operator's request, such as pause or promote, if there are write conflicts. Conflicts are
- * rare. The mirror only reads requests, so only another operator could write at the same time.
+ * The maximum number of attempts to write a user's request to a mirror, such as pause or promote, if there are write conflicts. Conflicts
+ * are rare: the mirror only reads requests, so a conflict needs a second user who writes at the same time.
  */
 const ORDER_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
@@ -25,7 +25,9 @@ export interface SourceHead {
 
 export interface MirrorBackups {
   inventory(): Promise<Inventory>;
-  /** Calls `resolveMoment`. Before that, it has the captured changes uploaded, and lists the repository again. */
+  /**
+   * Resolves a restore target with `resolveMoment`. It first requests the upload of all captured changes, and lists the repository again.
+   */
   resolve(target: RestoreTarget): Promise<ResolvedMoment>;
 }
 
@@ -149,8 +151,8 @@ export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'del
 }
 
 /**
- * Returns whether a timeline has a backup at or below this revision. A restore of the source begins a new timeline, which may reuse
- * revision numbers.
+ * Returns whether a backup history (timeline) of the source cluster has a backup at or below this revision. A restore of the source begins
+ * a new timeline, which may reuse revision numbers.
  */
 export function hasBegun({ fulls, deltas }: StoredTimeline, revision: number): boolean {
   return fulls.some((full) => full.revision <= revision) || deltas.some(({ first }) => first <= revision);

@@ -11,8 +11,8 @@ export interface NamedRevision {
 export type MirrorOrder =
   | { kind: 'pause' }
   /**
-   * Resumes mirroring. With `replace`, this also works for a target that was promoted to serve clients. Their writes since the promotion
-   * are lost.
+   * Resumes mirroring. With `replace`, this also works after a promotion, which handed the target cluster over to clients. Everything that
+   * those clients have written since the promotion is lost.
    */
   | { kind: 'resume'; replace?: boolean | undefined }
   /** Compares all mirrored keys, and rewrites those that differ. */

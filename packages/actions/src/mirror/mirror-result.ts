@@ -45,7 +45,7 @@ const clientChangesSchema = z.object({
   leaseSecondsMin: count.optional().describe('the shortest TTL of those leases'),
   isKubernetes: z.boolean().describe('true: restore with --safe-bump instead'),
 });
-/** What clients have to change when they move from the source to a promoted target. */
+/** What clients have to change when they switch from a mirror's source cluster to its target cluster. */
 export type ClientChanges = z.infer<typeof clientChangesSchema>;
 
 /**

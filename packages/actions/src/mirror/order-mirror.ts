@@ -55,7 +55,8 @@ export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorCon
 
 const CHANGES = {
   pause: (orders) => ({ ...orders, paused: true }),
-  // `resume` also cancels a pending promotion. While a promotion is pending, a delayed mirror ignores its configured delay.
+  // `resume` also cancels a pending promotion. Otherwise a mirror with a configured delay would keep ignoring that delay, as it does while
+  // a promotion is pending.
   resume: (orders) => {
     const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = orders;
     return others;

@@ -15,8 +15,8 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
     ...orders,
     skips: withSkips(skips, added, checkpoint),
   }));
-  // The mirror may have advanced since the skips were validated. Validate them again, against the revision that the mirror had reached when
-  // they were stored.
+  // The mirror may have advanced since this request was validated. Validate the request again, against the revision that the mirror had
+  // reached when the request was stored.
   const atOrder = (await target.checkpointAtOrder())!;
   for (const skip of added) requireAhead(skip, atOrder);
   return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
@@ -43,8 +43,9 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
 }
 
 /**
- * Adds entries to the stored list of changes to skip. Entries that the mirror has already passed are kept, so that a comparison does not
- * report the skipped changes as differences. If the list exceeds `SKIPS_MAX`, the oldest of the passed entries are dropped.
+ * Adds entries to the stored list of changes that the mirror must skip. An entry stays in the list after the mirror has skipped its change,
+ * so that a comparison does not report that change as a difference. If the list exceeds `SKIPS_MAX`, the oldest of these finished entries
+ * are dropped.
  */
 function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
   const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];

@@ -35,8 +35,8 @@ export interface ReplayRange {
 
 /**
  * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. Skipping
- * works only if the mirror replays changes one by one. That is not the case after a gap in the backups or a restore of the source. The
- * mirror then copies all keys of a later revision, which already includes the unwanted changes.
+ * works only if the mirror replays changes one by one. It cannot do so if revisions are missing from the backups, or if the source has been
+ * restored. The mirror then copies all keys at a later revision, which already includes the unwanted changes.
  * @throws EtcdOpsError USAGE if the request would have no effect.
  */
 export async function planSkips(
@@ -64,7 +64,7 @@ export async function planSkips(
 }
 
 /**
- * Returns the skip for one revision, after checking that the mirror will still replay it.
+ * Builds the request to skip one revision. It first checks that the mirror has yet to replay that revision.
  * @throws EtcdOpsError USAGE
  */
 export function skipOfRevision({ revision, timeline: named }: NamedRevision, range: ReplayRange): Skip {
@@ -89,7 +89,7 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, ran
 }
 
 /**
- * Returns the skip for the deletions below a prefix, after checking that the mirror will replay single changes.
+ * Builds the request to skip the deletions below a prefix. It first checks that the mirror will replay changes one by one.
  * @throws EtcdOpsError USAGE
  */
 export function skipOfDeletions(deletionsBelow: string, beforeMs: number, range: ReplayRange): Skip {

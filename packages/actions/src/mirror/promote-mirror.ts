@@ -22,7 +22,7 @@ type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 export interface PromotionPlan {
   kind: 'promote';
   goal: Goal;
-  /** The warnings from looking up the goal in the backups. */
+  /** The warnings from looking up, in the backups, the revision at which the mirror is to stop. */
   warnings?: Warning[];
 }
 
@@ -47,7 +47,7 @@ export async function planPromotion(
   };
 }
 
-/** Requests the promotion, and waits until the mirror has stopped at the goal. */
+/** Asks the mirror to stop at the planned revision, so that clients can use its target cluster. Waits until the mirror has stopped. */
 export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Promise<void> {
   const { target } = mirror;
   const { revision: position, source } = target.checkpoint!;

@@ -61,8 +61,8 @@ export async function readDaemonRecords(
 
 /**
  * Compares the daemons' status records with the end of the backups. It uses the record of the daemon that most recently received a response
- * from etcd. The record with the highest revision could be wrong: if the cluster was since restored to the end of its backups, that
- * revision may no longer exist.
+ * from etcd, and not the record with the highest revision. That highest revision may no longer exist, because the cluster may since have
+ * been restored to the end of its backups.
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
@@ -91,8 +91,8 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
 }
 
 /**
- * Returns the most recent response from etcd that a daemon has recorded for one history (timeline). Merely renewing a record does not
- * count.
+ * Returns the most recent response from etcd that a daemon has recorded for one history (timeline). A daemon also renews its record without
+ * a response from etcd, and such a renewal does not count.
  */
 export function findLastSeen({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision | undefined {
   const [last] = writersOfTimeline(writers, timeline);
@@ -142,7 +142,7 @@ function describeWriter(entry: WriterEntry) {
   const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };
   if (seen === undefined) return undefined;
   const aheadMs = record.skew?.isOver === false ? record.skew.aheadSeconds * 1_000 : 0;
-  // Services cache their listings, so the modification time in a listing may belong to an earlier renewal of the record.
+  // Use the later of two times. The record's modification time may be outdated, because it comes from a listing that services cache.
   const heardMs = Math.max(entry.modifiedAtMs, Date.parse(seen.at) + (record.silentMs ?? 0));
   return {
     entry: { ...entry, modifiedAtMs: heardMs },

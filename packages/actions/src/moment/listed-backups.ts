@@ -5,8 +5,6 @@ export interface ListedBackups {
   store: ObjectStore;
   inventory: Inventory;
   identities?: Identities | undefined;
-  /**
-   * An upload of the captured changes is requested before the listing. These are the changes that were still waiting in NATS afterwards.
-   */
+  /** The captured changes that are still waiting in NATS, although their upload was requested before the repository was listed. */
   unstored?: UnstoredChanges | undefined;
 }

@@ -63,9 +63,9 @@ function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, {
 }
 
 /**
- * Warns if the restored state comes after a deletion whose alarm is still open. If there are several, only the earliest deletion is
- * reported. An alarm's age is measured at the time of the restored state, not now. The reason is that a cluster may stop right after a
- * deletion and be restored days later, and the warning must still appear.
+ * Warns if the state to restore comes after a large deletion whose alarm is still active. If there are several, only the earliest deletion
+ * is reported. The age of an alarm is measured at the time of the state to restore, and not at the current time. This way, the warning
+ * still appears if a cluster stopped right after a deletion and is restored days later.
  */
 function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
   const pins = retention?.pins ?? [];

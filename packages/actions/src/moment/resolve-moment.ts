@@ -50,7 +50,7 @@ export async function resolveMoment(
   const backups = 'list' in source ? await listBackups(source, to) : source;
   const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
-  // The records are read in parallel with the planning, which often needs a round trip to the store as well.
+  // Read the daemons' status records while the restore is being planned, because planning often needs a round trip to the store too.
   const readRecords = lazily(async () => options.records ?? (await readDaemonRecords(backups, signal)));
   const reading = to.kind === 'revision' || to.kind === 'snapshot' ? undefined : readRecords();
   reading?.catch(() => undefined);

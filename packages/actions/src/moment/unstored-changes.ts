@@ -14,9 +14,9 @@ import type { ListedBackups } from './listed-backups.ts';
 type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
- * Warns about changes that are known or likely to be missing at the end of the backups. The evidence is the daemons' records, and the
- * result of the request to upload the captured changes. If that request failed, there is still no warning in three cases: the delta has
- * been uploaded since, a full snapshot contains the changes, or only lease TTLs were waiting.
+ * Warns about recent changes that are known or likely to be missing from the backups. The evidence is the daemons' status records, and the
+ * result of the request to upload the captured changes. A failed upload request causes no warning in three cases: the delta has been
+ * uploaded since, a full snapshot contains the changes, or only lease TTLs were waiting for upload.
  */
 export function unstoredWarnings(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,

@@ -28,9 +28,9 @@ export async function readMoment(point: MomentReadRequest, context: ReadContext)
 }
 
 /**
- * Returns the time to show for an opened state. That is the requested time if there is one, and otherwise the time at which etcd reached
- * the revision. If resolving the request gave a warning, the backups may not have the state at the requested time. The revision's time is
- * then shown instead.
+ * Returns the time to show for a state that was opened from the backups. This is normally the time that the user requested. If the user
+ * gave no time, it is the time at which etcd reached the revision. The revision's time is also shown if looking up the requested time gave
+ * a warning, because the backups may then not have the state at that time.
  */
 export function timeOfMoment(
   { time }: Pick<MomentPoint, 'time'>,

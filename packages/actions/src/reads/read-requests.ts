@@ -23,8 +23,9 @@ export interface HistoryReadRequest extends Fields<HistoryRequest> {
   /** Also includes the changes that the running cluster has made since the newest backup. */
   live?: boolean;
   /**
-   * The caller also wants the values from before the first change (`HistoryResult.earlier`). Over NATS they are fetched first, because the
-   * restorer service drops a history read that is idle for a minute.
+   * Set if the caller also wants the keys' values from before the first change (`HistoryResult.earlier`). Over NATS, these values are
+   * fetched before the history. Fetching them later would leave the history read idle, and the restorer service closes a read that is idle
+   * for a minute.
    */
   needsEarlier?: boolean;
 }

@@ -23,7 +23,7 @@ export interface HistoryResult extends ReadResult {
   origin: { cluster?: string; timeline?: number };
   /** The writes and deletions, oldest first. */
   entries: AsyncIterable<NotedEntry>;
-  /** Yields the writes that lead to the state before the first entry. */
+  /** Yields the writes that gave the keys the values that they had before the first of `entries`. */
   earlier?: (() => AsyncIterable<EarlierWrite> | Iterable<EarlierWrite>) | undefined;
   /** The number of the cluster's previous history (timeline). It is set only if the request did not specify a timeline. */
   earlierTimeline?: number | undefined;

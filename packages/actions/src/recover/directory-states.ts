@@ -55,8 +55,8 @@ export interface BackupsEnd {
 type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
 
 /**
- * How many full snapshots to try as the base for replaying a WAL, newest first. An older snapshot needs more of the WAL. It therefore helps
- * only if the newer snapshots are damaged or belong to a different raft log.
+ * How many full snapshots to try as the base for replaying a WAL, newest first. Replaying onto an older snapshot needs WAL entries from
+ * further back. Trying an older snapshot therefore helps only if the newer snapshots are damaged or belong to a different raft log.
  */
 const FULLS_MAX = 3;
 
@@ -71,8 +71,8 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
   /**
-   * @param timeline The history in the backups to which the directories belong. Later timelines are ignored. One begins, for example, when
-   * etcd restarts empty.
+   * @param timeline The number of the backup history (timeline) to which the data directories belong. Later timelines are ignored. A new
+   * timeline begins, for example, when etcd restarts without its data.
    */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
@@ -81,8 +81,9 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Returns the state of an intact directory, which is normally read in place. A restore applies only keys and leases from a WAL. So if the
-   * WAL contains changes to etcd users, the database is rebuilt instead.
+   * Returns the state of an intact data directory. The directory is normally used as it is, and the restore later applies its WAL. A
+   * restore can apply only changes to keys and leases, however. If the WAL also contains changes to etcd users, the database is rebuilt
+   * here instead.
    */
   async ofIntact(dataDir: string, facts: DataDirFacts): Promise<DirectoryState> {
     const salvaged = facts.authChangesAhead > 0 ? (await this.salvage({ dataDir })).state : undefined;
@@ -123,8 +124,8 @@ export class DirectoryStates implements AsyncDisposable {
   }
 
   /**
-   * Checks whether a state can be trusted, and returns the reason if not. A state is not trusted if it differs from the backups, or if it
-   * has a CORRUPT alarm and the backups cannot confirm its data.
+   * Returns why the state of a data directory cannot be trusted, or undefined if it can. A state is not trusted if it differs from the
+   * backups, or if it has a CORRUPT alarm and the backups cannot confirm its data.
    */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
@@ -194,8 +195,8 @@ export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | unde
 }
 
 /**
- * Returns whether a state has newer users and roles than the backups. etcd starts at auth revision 1, and increments it with every change
- * except `auth enable`.
+ * Returns whether a data directory has newer users and roles than the backups. This compares etcd's auth revision, which starts at 1 and
+ * increases with every auth change except `auth enable`.
  */
 export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }: BackupsEnd): boolean {
   const lead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);

@@ -34,7 +34,8 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   const { cluster, isWithoutUser } = await askOldMembers(access, signal);
   if (isEtcdOpsError(cluster)) {
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
-    // Throw only if something is listening at the endpoints. Unreadable TLS files cause the same error even when no etcd is running.
+    // A TLS or login error shows that a member is running only if something listens at the endpoints. Unreadable TLS files cause the same
+    // error even when no etcd is running.
     if (isRefused && (await findListeningAddresses(access.endpoints)).length > 0) throw cluster;
     // Unreachable members are expected in a recovery, so only other errors are reported in detail.
     if (cluster.code === 'ETCD_UNREACHABLE') {

@@ -210,8 +210,8 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
 }
 
 /**
- * Builds the error for old members that are running again. If at least one member responds, the error names only the responding members.
- * The old member list would also include stopped and replaced members.
+ * Builds the error for members of the old cluster that are running again. If at least one member responds, the error names only the
+ * responding members, because the old cluster's member list also includes stopped and replaced members.
  */
 function oldMembersRunningError(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);

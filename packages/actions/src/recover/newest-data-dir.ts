@@ -86,9 +86,9 @@ function newestFirst(left: DirectoryState, right: DirectoryState): number {
 }
 
 /**
- * Detects whether the directory that looks newest is from an etcd that restarted on an empty disk. That etcd can have the old cluster id
- * and an arbitrary raft term. It is recognised because its log is missing entries that are committed in another directory. Entries in
- * backups or in an intact database are always committed.
+ * Detects whether the data directory that looks newest comes from an etcd that restarted on an empty disk. Such an etcd can have the old
+ * cluster id and any raft term. It is detected because its raft log lacks entries that another directory has committed. An entry is known
+ * to be committed if it is in the backups or in an intact database.
  */
 async function hasRestartedEmpty(
   first: DirectoryState,
@@ -169,8 +169,8 @@ async function inspectCandidate(
 }
 
 /**
- * Returns whether more directories agree with a candidate than disagree with it. If there is no majority, the user must decide, by
- * specifying only the directories that are correct.
+ * Returns whether more of the data directories match the candidate directory than differ from it. If there is no majority, the user must
+ * decide, by specifying only the directories that are correct.
  * @throws EtcdOpsError PROOF_FAILED if neither a majority nor the backups show which directory is correct.
  */
 async function isBackedByMost(

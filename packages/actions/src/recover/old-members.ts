@@ -44,7 +44,7 @@ export interface OldCluster {
  */
 export type AddressAnswer = PeerAnswer | 'foreign' | 'ours';
 
-/** The time within which a TCP load balancer closes a connection that it cannot forward. */
+/** How long a TCP load balancer may take to close a connection that it has accepted but cannot forward. */
 const BALANCER_MS = 1_000;
 
 /** Probes every old and new member address, and returns the results. */

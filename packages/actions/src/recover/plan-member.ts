@@ -145,8 +145,8 @@ function lost(name: string): LocalizedText {
 }
 
 function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin, 'steps' | 'why'> {
-  // If two members have the same name, this member uses its id as its new name. If it kept the old name, a repeated run would select the
-  // wrong member.
+  // If another member has the same name, use this member's id as its new name. Otherwise, if the user repeated the command, the name would
+  // select the other member.
   return {
     name: member.word,
     peerUrls: member.peerUrls,

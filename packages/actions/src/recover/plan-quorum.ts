@@ -74,9 +74,14 @@ export interface NewMembers {
 export type QuorumStep =
   /** The data is restored, and members of the new cluster are running. */
   | { kind: 'compare'; record: QuorumRecord }
-  /** Old members may still be running. Applying this step backs up their last state, and throws `obstacle`. */
+  /**
+   * Old members may still be running. This step backs up their last state, and then throws `obstacle`, which asks the user to stop them.
+   */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
-  /** A restorer service on each member's host restores the data. `pools` maps each member to the pool name that addresses its restorer. */
+  /**
+   * A restorer service on each member's host restores the data. `pools` gives, for each member, the name (pool) under which that service
+   * receives requests.
+   */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   /** This machine restores the data directories of all members. */
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
@@ -185,8 +190,8 @@ async function inspectOldCluster(
   const members = initialCluster === undefined ? voters : parseInitialCluster(initialCluster);
   const ofRecord = clientUrlsOf(members, [...recorded, ...(record?.former ?? [])]);
   const known = clientUrlsOf(members, listed) ?? ofRecord;
-  // Include the former members, which may start again. If one member continued alone while the others were off, the others are recorded
-  // only as former members.
+  // Include the members that the backups list as former members, because they may start again. A member is listed as former, for example,
+  // if it was off while another member continued alone.
   const former = record?.former ?? [];
   const open = await findListeningAddresses(
     urlsFromHere(
@@ -271,8 +276,8 @@ async function planNewCluster(
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
-    // Take the warnings about missing changes from the restorer services' reply to the planning request. Their later replies will not have
-    // these warnings, because the restore requests specify an exact revision.
+    // Take the warnings about missing changes from the reply to the planning request. The restorer services will not repeat these warnings
+    // in their replies to the restore requests, because those requests specify an exact revision.
     const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
     notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
@@ -417,8 +422,9 @@ function readPools(words: readonly string[]): Map<string, string> {
 }
 
 /**
- * Returns the progress record for this recovery. The record of an interrupted run is reused if both runs restore the same state, and do so
- * in the same place (this machine or the hosts). Otherwise the new cluster gets a new cluster token, so that old members cannot join it.
+ * Returns the progress record for this recovery. The record of an interrupted run is reused if both runs restore the same state, and both
+ * restore it on this machine or both on the members' hosts. Otherwise a new record is created with a new cluster token, so that old members
+ * cannot join the new cluster.
  */
 function recordFor(
   { request, old, earlier, notes }: Rebuilding,

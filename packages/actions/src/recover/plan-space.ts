@@ -116,8 +116,8 @@ function nothingToDo(why: LocalizedText, freeBytes: number, obstacle: WayOut | u
 }
 
 /**
- * Returns the fraction of its quota that a member uses. An unknown quota counts as reached, so that all steps run if there is a NOSPACE
- * alarm.
+ * Returns the fraction of its quota that a member uses. If the quota is unknown, the member is treated as full, so that all repair steps
+ * run if there is a NOSPACE alarm.
  */
 function shareOf({ status, quotaShare }: AssessedMember): number {
   return status === undefined ? 0 : (quotaShare ?? 1);

@@ -134,7 +134,7 @@ class MemberRun {
 
   async toEnd(): Promise<void> {
     const { cluster } = this.#plan;
-    // A backup, if one is planned, ends by reading the cluster's state again. Otherwise the state is read here.
+    // Read the cluster's state again. If a backup is planned, that is not needed here, because the backup step ends by reading the state.
     if (!this.#plan.steps.includes('backup')) await this.#assess();
     for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);

@@ -76,9 +76,9 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
 }
 
 /**
- * Compacts up to `revision`, unless etcd has already compacted further. A compaction request waits only for the member that received it. So
- * every member gets its own requests, and each request uses a revision one higher than the previous request. Each member gets two requests,
- * because a member frees the compacted pages only with its next commit.
+ * Compacts up to `revision`, unless etcd has already compacted further. etcd replies to a compaction request as soon as the member that
+ * received it has finished. To wait for all members, each member gets its own requests, and each request uses a revision one higher than
+ * the previous request. Each member gets two requests, because a member frees the compacted pages only with its next commit.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.assess();
@@ -97,8 +97,8 @@ async function compact(session: ClusterSession, revision: number): Promise<void>
 }
 
 /**
- * Defragments the members. Some members may not have finished the compaction yet, because only the recipient of the final compaction
- * request was awaited. A member is therefore defragmented again while its database stays much larger than the smallest one.
+ * Defragments the members. The preceding step waited only for the member that received the final compaction request, so other members may
+ * still be compacting. A member is therefore defragmented again as long as its database is much larger than the smallest member's database.
  */
 async function defragmentAll(
   plan: SpacePlan,

@@ -30,8 +30,8 @@ export async function planDirectoryRestore(
     { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
-  // Skip the check for retired encryption keys. A member's own data is the newest state, so no key can have been retired since it was
-  // written.
+  // Skip the check for objects that are encrypted with a key that Kubernetes no longer uses. A member's own data is the cluster's newest
+  // state, so no encryption key can have been removed since that data was written.
   return { ...planned, keyEvidence: { kind: 'none' } };
 }
 

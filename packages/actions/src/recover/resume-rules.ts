@@ -11,7 +11,7 @@ export interface ResumeChoice {
 
 /** How the cluster relates to an unfinished recovery that was begun with the same command. */
 export type UnfinishedState =
-  /** There is nothing to resume. Either no recovery is unfinished, or too little is left of the cluster that the recovery built. */
+  /** There is nothing to resume. Either there is no unfinished recovery, or the cluster that it built has been largely lost again. */
   | { kind: 'none' }
   /** The cluster has not changed since the recovery was interrupted. */
   | { kind: 'interrupted' }

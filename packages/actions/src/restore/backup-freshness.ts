@@ -11,8 +11,9 @@ import { findLastSeen, type DaemonRecords } from '../moment/daemon-records.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 
 /**
- * Returns how up to date the backups are for the history (timeline) that is restored. The result has only revisions and times. Whether
- * changes are missing cannot be known, because the daemon's records look the same whether etcd has stopped or is merely unreachable.
+ * Returns how up to date the backups are for the history (timeline) that is restored. The result contains only revisions and times, and
+ * does not say whether changes are missing. That cannot be known, because the daemon's status records look the same whether etcd has
+ * stopped or is running but unreachable.
  */
 export function measureFreshness(inventory: Inventory, plan: RestorePlan, records?: DaemonRecords): BackupFreshness {
   const { timeline } = plan;
@@ -39,9 +40,9 @@ function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshne
 }
 
 /**
- * Returns when a copy of the backups was made, or undefined if the repository is not a copy. If the daemon maintains the copy as a
- * secondary store, a receipt file records the time. A copy that was made in another way is recognized by having no daemon record. The time
- * of its newest backup is then used.
+ * Returns when this repository was copied from another store, or undefined if it is not a copy. If the daemon maintains the copy, a receipt
+ * file in the copy records the time. A copy that was made in another way is recognized because it has no daemon status records. The time of
+ * its newest backup is then returned.
  */
 export async function readCopyTime(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,

@@ -3,8 +3,8 @@ import type { DatabaseOutcome, SafeBump } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 
 /**
- * Returns the fields of a restore's result whose values were computed during planning, and not given in the request. Examples are the
- * revision that `--before-delete` resolved to, and the size of a `--safe-bump`.
+ * Returns the fields of a restore's result that the user did not specify, but that were computed during planning. Examples are the revision
+ * that `--before-delete` resolved to, and the size of a `--safe-bump`.
  */
 export function describeChosen({
   latestObservedMs,

@@ -12,7 +12,7 @@ import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 /**
  * Refuses to restore "the newest state" after a data loss that has not been resolved yet (an open loss). For example, a supervisor restarts
  * an etcd that has lost its disk. The empty etcd is then backed up as a separate history, called a timeline. Neither timeline is a safe
- * default. The new one is missing the old data, and the old one is missing everything that was written since.
+ * default. The new timeline is missing the old data, and the old timeline is missing everything that was written after the restart.
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {
@@ -41,8 +41,8 @@ export function refuseOpenLoss(inventory: Inventory): void {
 }
 
 /**
- * Refuses to restore "the newest state" if two hosts have diverged histories. The newest backups may come from a clone, and only the
- * operator knows which etcd is the real one.
+ * Refuses to restore "the newest state" if two hosts have backed up diverged histories to this repository. One of the hosts may be a clone
+ * of the other, and only the user knows which etcd is the real one.
  */
 function refuseOpenDispute(inventory: Inventory): void {
   const dispute = findDispute(inventory);

@@ -64,7 +64,7 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   checkIdentity?: () => Promise<void>;
 }
 
-/** A restore that is ready to be applied. Disposing of it removes converted backups. */
+/** A restore that is ready to be applied. If another tool's backups were converted for it, disposing of it deletes the converted files. */
 export interface PlannedRestore extends RestoreSource, EngineJob {
   wanted: WantedRestore;
   changes: StateChanges;

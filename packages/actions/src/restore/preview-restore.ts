@@ -14,8 +14,8 @@ export interface PreviewOptions {
 }
 
 /**
- * Previews a restore into new directories. Errors that would stop the restore become warnings, because a preview must work while the old
- * data is in use.
+ * Previews a restore into new directories. Errors that would stop the restore are reported as warnings, because a preview must work even
+ * while etcd is still running on its old data.
  */
 export async function previewRestore(
   planned: PlannedRestore,

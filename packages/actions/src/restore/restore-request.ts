@@ -46,7 +46,7 @@ export interface RestoreContext {
   backups: RestoreBackups;
   signal?: AbortSignal | undefined;
   onProgress?: OnRestoreProgress | undefined;
-  /** Whether the plan is only shown. In that case, another tool's backups are not converted if their names provide enough information. */
+  /** Whether the plan is only shown. In that case, another tool's backups are not converted if their file names are enough for planning. */
   isPreview?: boolean | undefined;
   nowMs?: number | undefined;
 }

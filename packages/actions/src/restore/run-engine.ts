@@ -49,8 +49,8 @@ export interface EngineJob {
 }
 
 /**
- * How long a computed revision bump stays valid. The bump includes a margin of at least two minutes' worth of writes, which covers the
- * writes during this time.
+ * How long a computed revision bump stays valid. The old cluster may accept more writes during this time. The bump still exceeds them,
+ * because it includes a margin of at least two minutes' worth of writes.
  */
 const BUMP_VALID_MS = 5_000;
 

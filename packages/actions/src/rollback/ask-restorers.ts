@@ -5,8 +5,8 @@ import type { RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
 /**
- * Asks the restorer service to plan a rollback, and to apply it if a confirmation is given. The service keeps writing even if this process
- * exits.
+ * Asks the restorer service to plan a rollback. If the request confirms a plan, the service also applies the rollback, and keeps writing
+ * even if this process exits.
  */
 export async function rollbackOverNats(
   request: RollbackRequest,

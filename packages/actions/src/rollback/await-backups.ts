@@ -4,8 +4,8 @@ import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rol
 
 const POLL_MS = 500;
 /**
- * How long to wait if there are no deltas yet, because a daemon may have just started. It is a little longer than the default interval
- * between deltas.
+ * How long to wait for the first delta if the repository has none, because a daemon may have just started. The wait is a little longer than
+ * the default interval between deltas.
  */
 const FIRST_DELTA_MS = 25_000;
 

@@ -15,8 +15,9 @@ export interface RemovalsOutcome {
 }
 
 /**
- * Returns the planned removals that have actually started. A removal has not started if the rollback failed to delete the object. For a
- * cascading removal, it has not started if the rollback failed to delete the owner.
+ * Returns those planned removals of objects that have actually started. A removal has not started if the rollback failed to delete the
+ * object. If Kubernetes was to remove the object together with its owner, the removal has not started if the rollback failed to delete the
+ * owner.
  */
 export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
   const spared = new Set(unwritten.map((key) => key.toString('latin1')));

@@ -8,9 +8,7 @@ import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
-/**
- * The maximum number of writes to skip because they changed only the object's `.status`, while searching for the most recent real change.
- */
+/** The search for an object's most recent change skips writes that changed only its `.status`. At most this many writes are skipped. */
 const WRITES_MAX = 20_000;
 
 interface Version {

@@ -79,7 +79,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
   // Leave out non-Kubernetes keys that keep changing, such as heartbeats. Kubernetes objects stay in the plan even if they keep changing,
-  // because the write step tolerates status updates.
+  // because an update of an object's status does not prevent the rollback from writing that object.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },

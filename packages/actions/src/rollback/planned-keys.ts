@@ -9,13 +9,13 @@ const NAME_COST = 4;
 /** The selection of keys that a rollback covers, with its size. */
 export interface PlannedScope {
   scope: KeyScope;
-  /** The largest number of keys that the scope has before, during or after the rollback. */
+  /** The largest number of selected keys that exist in etcd at any time before, during or after the rollback. */
   scopeKeysMax: number;
 }
 
 /**
- * Returns a reader for the keys that a rollback writes. If these keys are a large part of their prefix, it scans the prefix instead of
- * reading each key.
+ * Returns a function that reads the keys that a rollback writes. If these keys are a large share of all keys with their prefix, the
+ * function scans the whole prefix instead of reading each key.
  * @param keysOnly If true, the values are not needed and may be empty.
  */
 export function plannedKeys(

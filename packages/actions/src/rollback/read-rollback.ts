@@ -27,7 +27,8 @@ export interface RollbackSides {
    */
   isPinnable: boolean;
   /**
-   * The pins (protected revisions) that an interrupted run of this request has left. This run resumes with the revision that they record.
+   * The pins (records that protect a revision from deletion) that an interrupted run of this request has left. This run rolls back to the
+   * revision that these pins record.
    */
   unfinished: RollbackPins | undefined;
   /** Encrypted objects that may or may not belong to a selected Helm release. */
@@ -35,8 +36,8 @@ export interface RollbackSides {
 }
 
 /**
- * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, the variable `followed`
- * holds the end of the running cluster's backups. It is undefined if the backups are a file or belong to another cluster.
+ * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, the variable `followed` says
+ * up to which revision the running cluster is backed up. It is undefined if the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
@@ -64,7 +65,8 @@ type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 
 /**
  * Reads the selected key as it was before its newest change, for `--last-change`.
- * @param begun The target revision of an interrupted rollback. It is needed because that rollback's own write may now be the newest change.
+ * @param begun The target revision of an interrupted rollback. It is used instead of searching again, because the key's newest change may
+ * now be the write of the interrupted rollback.
  */
 async function readLastChange(
   request: RollbackRequest,
@@ -116,8 +118,8 @@ async function readAt(
 }
 
 /**
- * Opens the requested point in time. If that point is not backed up yet, this waits for the backups. Using an earlier state would revert
- * too much.
+ * Opens the requested point in time in the backups. If that point is not backed up yet, this waits until it is, because rolling back to an
+ * earlier state would revert too many changes.
  */
 async function openNamed(
   request: RollbackRequest,

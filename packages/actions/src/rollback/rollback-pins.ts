@@ -25,8 +25,8 @@ const UNFINISHED_MS = 3_600_000;
 
 /**
  * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. The ids of both
- * pins contain the same time and end in a hash of the request, so that a repeated request can find them. The pins contain no etcd key,
- * because pins are not encrypted.
+ * pins contain the same time and end in a hash of the request, so that a repeated request can find them. A pin must not contain the name of
+ * any etcd key, because pins are stored unencrypted.
  */
 export interface RollbackPins {
   /**
@@ -136,8 +136,8 @@ export async function releaseTarget(
 }
 
 /**
- * Returns a restorable revision at which the selected keys have their current values. Changes to other keys since that revision are
- * allowed, so that the rollback need not wait for the next delta.
+ * Returns a backed-up revision at which the selected keys already had their current values. Other keys may have changed since that
+ * revision. Allowing that saves the rollback from waiting for the next delta.
  */
 async function backedUpPresent(
   request: RollbackRequest,
@@ -164,8 +164,8 @@ async function backedUpPresent(
 }
 
 /**
- * Removes Kubernetes events and heartbeats from the keys to check, because they change all the time. They are kept if the request's options
- * may include them in the rollback.
+ * Removes Kubernetes events and heartbeats from the keys to check, because they change all the time. They are not removed if the request's
+ * options could make the rollback write them.
  */
 async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;

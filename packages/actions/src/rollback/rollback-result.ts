@@ -7,8 +7,8 @@ import { missingKeys, undoFailure } from '../undelete/missing-keys.ts';
 const { timeline, present, leftOut, changedMeanwhile, refused, withoutManagers } = undeleteResultSchema.shape;
 
 /**
- * The result of a rollback: the planned changes and, after writing, the outcome. It adds the names of objects to the restorer service's
- * NATS response.
+ * The result of a rollback: the planned changes and, after writing, the outcome. It has the fields of the restorer service's NATS response,
+ * plus the names of the Kubernetes objects.
  */
 export const rollbackResultSchema = z.object({
   revision: z.int().describe('the revision to roll back to'),

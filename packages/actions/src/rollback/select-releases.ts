@@ -72,8 +72,8 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   }
   const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
-    // Do not report encrypted objects in other namespaces. Those namespaces have many encrypted Secrets, which would hide the relevant
-    // entries.
+    // An encrypted object is reported only if it is in a selected namespace or has no namespace. Other namespaces have many encrypted
+    // Secrets, which would hide the relevant entries in the report.
     const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
     return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });

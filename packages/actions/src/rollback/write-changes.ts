@@ -50,9 +50,9 @@ function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
 }
 
 /**
- * Writes the planned changes directly to etcd, in stages that follow the write order. A step's `today` is the key's live value at the time
- * of planning. If an object's old ownerReferences could not be restored, Kubernetes could garbage-collect the object together with its
- * current owner. The object is then `endangered`, and the rollback stops before it deletes any objects.
+ * Writes the planned changes directly to etcd, in the planned order and in several stages. A step's `today` is the key's live value at the
+ * time of planning. If an object's old ownerReferences could not be restored, the object is `endangered`: deleting its current owner could
+ * make Kubernetes delete the object too. The rollback then stops before it deletes any objects.
  */
 async function writeToEtcd(
   plan: PlannedChanges,
@@ -121,7 +121,10 @@ async function writeToEtcd(
   };
 }
 
-/** Returns whether reverting an object changes its owners. The final values are compared, because `reprieveClaim` changes owners too. */
+/**
+ * Returns whether reverting an object changes its ownerReferences. It compares the value that will actually be written, because
+ * `reprieveClaim` can change the ownerReferences too.
+ */
 function takesOwners(
   { action, key, object, value, today }: RollbackStep,
   encryption: LocalRollbackContext['encryption'],

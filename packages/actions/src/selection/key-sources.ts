@@ -18,7 +18,8 @@ export interface FoundKey {
 }
 
 /**
- * A source that yields the selected keys. If the source is a history, it yields a key once for each value that the key had, oldest first.
+ * A function that yields the selected keys. If it reads a history of changes, it yields each key once for every value that the key had,
+ * oldest first.
  */
 export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 

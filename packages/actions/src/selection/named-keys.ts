@@ -29,8 +29,8 @@ const NEIGHBOURS_MAX = 20_000;
 const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
 
 /**
- * Tracks which of the user's keys, objects and namespaces a read has found. This is used to distinguish a misspelt name from something that
- * once existed.
+ * Tracks which of the keys, objects and namespaces that the user specified have been found by a read. The others are later searched for in
+ * the history, to distinguish a misspelt name from something that once existed.
  */
 export class NamedKeys {
   /** The key filter to use for the read. It records the names that it matches, so that they are not searched for again. */
@@ -62,11 +62,11 @@ export class NamedKeys {
   }
 
   /**
-   * Explains what a read did not find. An empty result is correct even for a name that never existed, so this gives hints instead of
-   * errors.
+   * Explains why a read did not find what the user asked for. It returns hints instead of errors, because an empty result is the correct
+   * answer even for a name that never existed.
    * @param read `isEmpty` is true if the read found nothing at all.
    * @returns hints about names that appear in no source, about a prefix without keys, or about a search that could not be finished.
-   * @throws SelectionError if the registry prefix is wrong, because the objects exist below another prefix.
+   * @throws SelectionError if the Kubernetes key prefix is wrong, because the objects exist below another prefix.
    */
   async explainMissing(sources: KeySources, read: { isEmpty: boolean }): Promise<LocalizedText[]> {
     if (!read.isEmpty && this.selection.isSelected === undefined) return [];
@@ -104,8 +104,8 @@ export class NamedKeys {
 }
 
 /**
- * Returns whether an error comes from the search for a misspelt name. That search reads more than the command itself, so its failure must
- * not replace the command's own result.
+ * Returns whether an error comes from the search for a misspelt name. That search reads more backups than the command itself needs. If only
+ * the search fails, the command must still return its own result.
  */
 export function isFailedSearch(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && !(error instanceof SelectionError) && error.code !== 'CANCELLED';

@@ -15,7 +15,8 @@ export interface LabelContext {
 
 /**
  * Returns the keys of the selected objects whose labels match, as latin1 text.
- * @throws SelectionError for an invalid selector, and if the labels of an object cannot be read, because that object might match.
+ * @throws SelectionError for an invalid selector. It is also thrown if the labels of an object cannot be read, because skipping that object
+ * might omit a match.
  */
 export async function labelledKeys(
   selector: string,

@@ -53,8 +53,8 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
   if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
     settings.set('auto-compaction-mode', 'periodic');
   }
-  // If the configuration does not list a setting, the setting has its default value. That is not certain if the configuration refers to
-  // another file.
+  // A setting that the configuration does not list is known to have its default value. The exception is a configuration that refers to
+  // another file, because that file may contain the setting.
   const isComplete = config !== undefined && !config.flags.has('config-file');
   const sources: SettingSources = {
     learned: [...ofCluster.spelled.keys()],

@@ -4,8 +4,8 @@ import { isSetting, parseMemberConfig } from './member-config.ts';
 /** Settings that only an etcd server has. Many others, such as `name` and `data-dir`, are also flags of etcd-ops. */
 const SERVER_ONLY_SETTINGS = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
 /**
- * A file without a server-only setting counts as an etcd configuration only if it has at least this many etcd settings. A smaller number
- * may just be mistakes in an etcd-ops configuration.
+ * If a file has none of `SERVER_ONLY_SETTINGS`, it is treated as etcd's own configuration only if it has at least this many etcd settings.
+ * With fewer, it may be an etcd-ops configuration that contains mistakes.
  */
 const SETTINGS_MIN = 3;
 

@@ -29,8 +29,8 @@ const tls = (type: SettingType, key: string, client: string, peer: string, since
 ];
 
 /**
- * The settings that can be written to start files, by flag name. Source: embed/config.go and `etcd --help` of 3.4 to 3.7, and
- * embed/config.go of the 3.8 development branch.
+ * The settings that can be written to the generated files that start etcd, by flag name. Source: embed/config.go and `etcd --help` of 3.4
+ * to 3.7, and embed/config.go of the 3.8 development branch.
  */
 export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
   ...of('integer', 'quota-backend-bytes snapshot-count max-wals heartbeat-interval election-timeout'),

@@ -36,8 +36,9 @@ export async function learnSettings(
 }
 
 /**
- * Returns the TLS flags that all members share, ignoring each member's own name and host in the paths. Returns undefined if the flags
- * differ in any other way, or if a path is relative, because its base directory is unknown.
+ * Returns the TLS flags that all members share. Paths count as equal if they differ only in each member's own name or host. Returns
+ * undefined if the flags differ in any other way. It also returns undefined if a path is relative, because the base directory of that path
+ * is unknown.
  */
 export function tlsLikeOthers(
   members: readonly (Named & { flags: ReadonlyMap<string, string> })[],

@@ -45,7 +45,7 @@ export interface SettingSources {
   file: { path: string; taken: string[] } | undefined;
   /** The settings whose value in the configuration file differs from the cluster's value. The generated files use the cluster's value. */
   differing: { name: string; written: string; inFile: string }[];
-  /** The settings that cannot be written to start files, or that this version of etcd does not support. */
+  /** The settings that cannot be written to the generated files that start etcd, or that this version of etcd does not support. */
   leftOut: string[];
   /** The cluster-wide settings whose values could not be determined. etcd's defaults apply to them. */
   unknown: string[];

@@ -148,7 +148,8 @@ function volumesOf(start: MemberStart): { name: string; path: string; type: stri
   return [...directories].map(([path, name]) => ({
     name,
     path,
-    // The type `Directory` requires the data directory to exist. If the kubelet created it, etcd would start a new, empty cluster there.
+    // The hostPath type `Directory` keeps the pod from starting if the data directory is missing. If the kubelet created the directory
+    // instead, etcd would start a new, empty cluster in it.
     type: start.state === 'existing' && path === start.dataDir ? 'DirectoryOrCreate' : 'Directory',
   }));
 }

@@ -49,7 +49,7 @@ function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined)
   return { ...others, quotaBytes };
 }
 
-/** @throws EtcdOpsError TARGET_OCCUPIED when the folder for the start files of a member exists. */
+/** @throws EtcdOpsError TARGET_OCCUPIED if the folder for a member's start files (its unit, configuration and manifest) already exists. */
 export function refuseTakenStartFiles(directory: string, { members }: MemberPlan): void {
   const taken = members.map(({ member }) => resolve(directory, fileName(member))).find((path) => existsSync(path));
   if (taken === undefined) return;

@@ -21,8 +21,8 @@ const CLIENT_PORT = 2379;
 const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
 
 /**
- * Determines the start settings of each member. A member's URLs are derived from the initial cluster. etcd can listen only on IP addresses,
- * so a host name is replaced by 0.0.0.0.
+ * Determines the settings with which each member starts. A member's URLs are derived from the initial cluster. In the listen URLs, a host
+ * name is replaced by 0.0.0.0, because etcd can listen only on IP addresses.
  * @throws EtcdOpsError USAGE if two members would serve the same client URL, or a member is missing from --client-urls; UsageError for a
  * configuration that cannot be read.
  */

@@ -16,8 +16,8 @@ type SharedPage = Pick<
 > & { read: string };
 
 /**
- * Asks the restorer service to plan an undelete, and to apply it if a confirmation is given. The service keeps writing even if this process
- * exits.
+ * Asks the restorer service to plan an undelete. If the request confirms a plan, the service also applies the undelete, and keeps writing
+ * even if this process exits.
  */
 export async function undeleteOverNats(
   request: UndeleteRequest,

@@ -23,9 +23,9 @@ interface Context {
  * Returns a hook that runs before each stage of writes. Owners are written in an earlier stage than their dependents. If a CRD was
  * restored, the hook pauses once, before the dependents of its custom resources are written.
  *
- * The pause gives Kubernetes' garbage collector time to start watching the restored kind. Until then, the collector discovers a restored
- * custom resource only through its dependents. It then finds the resource's owners in its cache of deleted uids, and could delete the
- * resource again.
+ * The pause gives Kubernetes' garbage collector time to start watching the restored kind. Until then, the collector learns of a restored
+ * custom resource only through that resource's dependents. It would look up the resource's owners in its cache, which still lists their
+ * uids as deleted, and could delete the resource again.
  */
 export async function collectorPause(
   steps: readonly Step[],

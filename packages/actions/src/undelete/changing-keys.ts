@@ -2,9 +2,9 @@ import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
 import type { TargetStore, UndeleteStep } from '@etcd-ops/undo/undelete';
 import type { TargetCluster } from './target-cluster.ts';
 
-/** How long keys are observed before they are overwritten. */
+/** How long keys are watched for writes by other clients, before an undelete or a rollback overwrites them. */
 const OBSERVED_MS = 1_000;
-/** A key with this many writes since the revision being restored is assumed to be in active use by a client. */
+/** A key is assumed to be in active use by a client if it has been written this many times since the revision being restored. */
 const HEARTBEAT_WRITES = 3;
 
 export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;
@@ -18,7 +18,7 @@ export interface SeenRevision {
 interface Observing {
   store: Pick<TargetStore, 'read'>;
   signal: AbortSignal | undefined;
-  /** A revision that was read earlier. If no key was written after it, the time since that read counts towards the observation period. */
+  /** A revision that was read earlier. If no key was written after that revision, the watch is shortened by the time since the read. */
   since?: SeenRevision;
 }
 

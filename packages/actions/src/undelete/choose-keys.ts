@@ -24,8 +24,9 @@ interface ChoosingContext extends ReadKeysContext {
  * Chooses the revision that an undelete restores from, and reads the selected keys at that revision. If the request specifies no revision,
  * the default is the revision before the newest deletion of these keys.
  *
- * If there are only snapshots and no deltas, the deletion usually came after the newest snapshot. So that snapshot's final state (`end`) is
- * used if it has keys that are missing from the cluster. Otherwise the history inside the snapshot is searched.
+ * If the backups are only full snapshots without deltas, the deletion usually happened after the newest snapshot. The last revision in that
+ * snapshot (`end`) is therefore used if it has keys that are missing from the cluster. Otherwise the earlier revisions in the snapshot are
+ * searched.
  * @throws EtcdOpsError the errors of `readSavedKeys`.
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
@@ -46,9 +47,10 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
 }
 
 /**
- * Waits until the deletion is backed up, which is when the newest backup no longer has objects that are missing from the cluster. An API
- * server has no history, so without the wait, a previous deletion in the backups could be undone by mistake. If the caller cannot wait, the
- * newest backup is used. That is enough to find the volumes whose disks are about to be erased.
+ * Waits until the deletion is backed up. That is the case once the newest backup has no selected objects that are missing from the cluster.
+ * The wait is needed with an API server, which cannot report recent deletions. Without it, an earlier deletion in the backups could be
+ * undone by mistake. If the caller cannot wait, the newest backup is used, which is enough to find the volumes whose disks are about to be
+ * erased.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
 async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
@@ -84,7 +86,7 @@ async function readNewestState(request: UndeleteRequest, context: ChoosingContex
     const saved = await readNamedMoment(request, context);
     return askedKeys(saved, request).length === 0 ? undefined : { ...saved, isSnapshotEnd: true };
   } catch (error) {
-    // A kind or label may exist only in the history.
+    // A kind or label that is unknown in this state is not an error, because it may exist at an earlier revision.
     if (error instanceof SelectionError) return undefined;
     throw error;
   }

@@ -13,9 +13,9 @@ const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
 /**
- * Returns the token that a client sends back to approve exactly this plan. The token contains a hash of the backed-up keys. The live values
- * are not hashed, because one key that is renewed every few seconds would invalidate every plan. Instead, the token includes the cluster's
- * revision, which shows which keys have changed since.
+ * Returns the token that a client sends back to approve exactly this plan. The token contains a hash of the backed-up keys. The values in
+ * the running cluster are not hashed, because a single key that is renewed every few seconds would then invalidate every plan. Instead, the
+ * token includes the cluster's revision, so that the keys that changed after planning can be identified.
  */
 export function confirmationOf(
   { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,
@@ -39,8 +39,9 @@ export function confirmationFrom(digest: string, liveRevision: number): string {
 }
 
 /**
- * Compares a newly made plan with the approved plan. Returns the steps whose keys another client keeps changing.
- * @throws EtcdOpsError `code` if the plan differs in any other way.
+ * Compares a newly made plan with the plan that the user approved. The two may differ in keys that another client keeps changing. Returns
+ * the steps that write such keys.
+ * @throws EtcdOpsError `code` if the plans differ in any other way.
  */
 export async function stepsOfBusyKeys<Step extends GuardedKey>(
   plan: { steps: readonly Step[]; confirmation: string; result: { revision: number } },

@@ -20,8 +20,8 @@ const PARTIAL = [
 
 /**
  * Resolves the mass-deletion alarm after an undelete has restored a whole group of related deletions (an `accident`). It does so by writing
- * a record to the repository. The daemon that raised the alarm notices by itself that the keys are back. The record is for another daemon
- * that takes over after a failover. Errors are ignored, because the user may have read-only access to the store.
+ * a record to the repository. The daemon that raised the alarm does not need this record, because it notices that the keys are back. The
+ * record is for a standby daemon that becomes active later. Errors are ignored, because the user may have read-only access to the store.
  */
 export async function endAlarm(
   { request, result }: { request: UndeleteRequest; result: UndeleteResult },
@@ -32,7 +32,7 @@ export async function endAlarm(
   if (deletion === undefined || !isWhole) return;
   await orError(async () => {
     const repository = await backups.repository(false);
-    // If `isImitated` is set, the repository is only a temporary view of a file or of another tool's backups.
+    // Write no record if the repository is only a temporary view of a file or of another tool's backups (`isImitated`).
     if (repository === undefined || repository.isImitated === true) return;
     await recordUndone(repository.store, { cluster: repository.inventory.cluster, deletions: [deletion] });
   });

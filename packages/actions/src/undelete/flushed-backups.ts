@@ -13,8 +13,8 @@ const FLUSH_MS_MAX = 3_000;
 /**
  * Wraps the backups so that the daemon is asked to upload its captured changes. This happens before the backups are first read, and again
  * before each wait for newer backups.
- * @param warn Receives a warning about the changes that are missing from the backups. It is called if the initial upload fails, or if the
- * backups are searched.
+ * @param warn Receives a warning about recent changes that are missing from the backups. It is called if the first upload fails, or if the
+ * caller searches the backups.
  */
 export function flushedBackups(
   backups: UndeleteBackups,

@@ -12,7 +12,10 @@ import { collectionPath, objectPath, refusalInPlan, type ServedObject } from './
 import type { SavedKeys } from './read-saved-keys.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** Maximum number of namespaces to inspect. Each costs several requests, and the plan is recomputed every few seconds while it waits. */
+/**
+ * The maximum number of terminating namespaces to inspect. Each costs several requests, which are repeated every few seconds while an
+ * undelete waits for the namespaces to disappear.
+ */
 const NAMESPACES_MAX = 20;
 const LISTED_MAX = 500;
 

@@ -7,9 +7,9 @@ import type { SearchContext } from './search-deletions.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 /**
- * Adds what happened to an undelete's keys after the revision that they are restored from. `withEndings` marks Jobs that finished and disks
- * that were erased. If other API servers share this etcd, their key prefixes are added too, with the namespaces that were deleted below
- * each prefix.
+ * Adds information about what happened to an undelete's keys after the revision that they are restored from. `withEndings` marks Jobs that
+ * finished and disks that were erased. If other API servers share this etcd, the result also lists their key prefixes, and the namespaces
+ * that were deleted below each prefix.
  */
 export async function withLaterFacts(
   saved: SavedKeys,

@@ -111,7 +111,7 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
   return new EtcdOpsError(code, { message, remedy });
 }
 
-/** Builds the error for claims whose disks are gone. It has its own message, because running the command again cannot help. */
+/** Builds the error for PersistentVolumeClaims whose disks are gone. It has its own message, because repeating the command cannot help. */
 function lostDataFailure(
   { claims = [] }: Pick<UndeleteResult, 'claims'>,
   code: IncompleteCode,
@@ -132,8 +132,8 @@ function lostDataFailure(
 }
 
 /**
- * Builds the error for claims that were recreated without their disks, or for volumes that had already been released. Running the command
- * again cannot fix either case.
+ * Builds the error for PersistentVolumeClaims that were recreated without their disks, or for volumes that had already been released.
+ * Running the command again cannot fix either case.
  */
 function diskFailure(
   { volumes = [], replacedClaims = [] }: Pick<UndeleteResult, 'volumes' | 'replacedClaims'>,

@@ -19,7 +19,7 @@ export async function idForOlderRestorer(
   list: () => Promise<readonly Listed[]>,
 ): Promise<string> {
   const part = partOfAccidentId(id.trim().toLowerCase());
-  // Recognise version 0.3 by the words with which the advice in its error ends. In later versions, the advice continues after these words.
+  // Detect version 0.3 by the last sentence of the advice in its error. In later versions, more text follows that sentence.
   const isOlder = isEtcdOpsError(refusal, 'USAGE') && refusal.remedy.endsWith('They look like 48213-a3f9.');
   if (part === undefined || !isOlder) throw refusal;
   const deletions = await list();

@@ -22,7 +22,7 @@ export async function registriesBeside(
   const { registryPrefix = [REGISTRY_PREFIX], deletion } = request;
   const isDefault = registryPrefix.map(normalPrefix).join() === REGISTRY_PREFIX;
   if (!namesObjects(request) || deletion !== undefined || !isDefault) return {};
-  // An etcd user may be limited to the keys of one API server.
+  // Tolerate a failed search in the running cluster, because the etcd user may be allowed to read only the keys of one API server.
   const live =
     cluster && (await orError(async () => findRegistries(await cluster.moment((await cluster.head()).revision, 0))));
   const running = Array.isArray(live) && live.includes(REGISTRY_PREFIX) ? live : [];

@@ -7,8 +7,8 @@ import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 
 /**
- * The result counts as stable once no written object has disappeared for this long. The wait is needed because Kubernetes' garbage
- * collector and namespace controller may delete restored objects again.
+ * Written objects are read back until none of them has disappeared for this long. The wait is needed because Kubernetes' garbage collector
+ * and namespace controller may delete restored objects again.
  */
 const SETTLED_MS = 3_000;
 const SETTLE_MS_MAX = 15_000;
@@ -30,8 +30,8 @@ export async function readBack(
   steps: readonly UndeleteStep[],
   { cluster, saved, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
-  // Controllers update objects all the time, so only a different uid shows that the restored object was deleted. An encrypted value cannot
-  // be checked.
+  // A changed value does not show that the restored object was deleted, because controllers update objects all the time. Only a different
+  // uid shows that. The uid of an encrypted value cannot be checked.
   const isGoing = ({ key, value }: UndeleteStep, current: Buffer): boolean => {
     const [ours, theirs] = [value, current].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
     return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));

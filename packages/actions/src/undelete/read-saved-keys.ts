@@ -224,7 +224,7 @@ export async function readNamedMoment(request: UndeleteRequest, context: ReadKey
 interface SelectedMoment {
   moment: Moment;
   selection: RangeSelection & Pick<SavedKeys, 'kinds' | 'otherRegistries'>;
-  /** If true, objects that were already terminating are read in that state, instead of with their last value before the deletion began. */
+  /** If true, an object that was already terminating is read as it is. Otherwise its last value from before its deletion began is read. */
   keepsDeleting?: boolean;
 }
 
@@ -333,8 +333,8 @@ class DeletedKeysReader {
   }
 
   /**
-   * Opens the state at a revision. An open state is reused if its history contains that revision, so callers should ask for the latest
-   * revision first.
+   * Opens the backed-up keys at a revision. A database that is already open is reused if its history contains that revision. Callers should
+   * therefore ask for the latest revision first.
    */
   async momentAt(revision: number): Promise<Moment> {
     const { history } = this.#found;
@@ -394,8 +394,8 @@ class DeletedKeysReader {
   }
 
   /**
-   * Searches the state before a deletion for the dependents of the deleted objects, because deletion summaries record the owners of only a
-   * sample of objects.
+   * Searches the keys as they were before a deletion for dependents of the deleted objects. The stored summaries of deletions are not
+   * enough to find the dependents, because they record the owners of only a sample of objects.
    */
   async #addDependents({ revision, hiddenDependents = [] }: Deletion): Promise<void> {
     const { registryPrefixes } = this.#found.selected;
@@ -513,8 +513,8 @@ function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bi
 }
 
 /**
- * Looks up the missing lease TTLs. The lease records in the backups take precedence over the leases in the opened database. The reason is
- * that a cached database may have the leases of a later revision, at which an id may belong to a different lease.
+ * Looks up the lease TTLs that are still unknown. The lease records in the backups take precedence over the leases in the opened database.
+ * That database may come from the cache and have the leases of a later revision, at which the same id may belong to a different lease.
  */
 async function addTtls(
   ttls: Map<bigint, number>,
@@ -554,8 +554,8 @@ function reportOf(
 }
 
 /**
- * Returns the time field of a result, which is normally `time`. If the revision may have been written long before the known time, the field
- * is `before` instead, as in the JSON output of `history`.
+ * Returns the field of a result that says when the revision was written. The field is normally `time`. If only an upper bound is known, and
+ * the revision may be much older, the field is `before` instead, as in the JSON output of `history`.
  */
 function timeFields(time: RevisionTime | undefined): { time?: string; before?: string } {
   return time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() };

@@ -125,7 +125,8 @@ async function searchOnce(
     const missing = await firstMissing(found, { backups, cluster });
     return { found, unsettled: missing && { missing } };
   }
-  // The cluster's own history has no timestamps.
+  // etcd's own history has no timestamps, so the keys of a deletion that is not backed up yet were grouped by revision alone. That grouping
+  // is a guess, and newer backups would give a better result.
   const isGuessed = [...byTarget.values()].some(
     ({ newest }) => newest.isGuessed && newest.lastRevision > history.newest,
   );

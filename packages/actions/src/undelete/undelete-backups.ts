@@ -21,8 +21,8 @@ export interface UndeleteBackups {
 }
 
 /**
- * Returns the ids of the clusters to which backed-up keys may be written without a further confirmation. One is the cluster that the
- * backups were taken from. The other is the cluster that is currently being backed up. The two ids differ after a restore. The list is
+ * Returns the ids of the clusters to which backed-up keys may be written without a further confirmation. These are the cluster that the
+ * selected backups were taken from, and the cluster that is currently being backed up. The two ids differ after a restore. The list is
  * empty if the backups record no id.
  */
 export function clusterIdsOf({ inventory, isImitated }: BackupRepository, timeline: number | undefined): string[] {

@@ -47,7 +47,10 @@ export function wordsOfFields<Request>(
   });
 }
 
-/** Converts a request field to a flag. `toNamespace: 'a'` is `--to-namespace a`, a switch has no value, and a list has commas. */
+/**
+ * Converts a request field to a flag: `toNamespace: 'a'` becomes `--to-namespace a`. A boolean becomes a flag without a value, and a list
+ * is joined with commas.
+ */
 function regularFlag(field: string, value: unknown): string[] {
   const flag = `--${field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   if (typeof value === 'boolean') return value ? [flag] : [];

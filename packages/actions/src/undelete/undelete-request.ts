@@ -58,8 +58,8 @@ export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean 
 }
 
 /**
- * Returns those of the given fields that are set. False booleans are omitted, because earlier releases of the restorer service reject
- * unknown fields.
+ * Copies the request fields in `names` that are set in `source`. False booleans are omitted, because earlier releases of the restorer
+ * service reject fields that they do not know, even if the value is false.
  */
 export function requestFields(source: object, names = Object.keys(source)): UndeleteRequest {
   const fields = names.map((name) => [name, (source as Record<string, unknown>)[name]] as const);

@@ -11,8 +11,8 @@ export const objectShape = {
 const { returns, leftOut, changedMeanwhile: _, ...rest } = undeleteReportShape;
 
 /**
- * The result of an undelete: the planned changes and, after writing, the outcome. It adds each object's kind, namespace and name to the
- * restorer service's NATS response.
+ * The result of an undelete: the planned changes and, after writing, the outcome. It has the fields of the restorer service's NATS
+ * response, plus each object's kind, namespace and name.
  */
 export const undeleteResultSchema = z.object({
   revision: z.int().describe('the revision that the keys are restored from; the newest one if there are several'),
@@ -35,9 +35,11 @@ export type UndeleteProgress =
   /** The cluster has changes that are not backed up yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
-  /** The finalizers that block these namespaces have been found, or have changed. */
+  /**
+   * Reports the finalizers that keep terminating namespaces from disappearing. It is sent when they are first found, and when they change.
+   */
   | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
-  /** Terminating pods still use claims that are going to be restored. */
+  /** The undelete waits for terminating pods that still use the PersistentVolumeClaims to be restored. */
   | { phase: 'await-claims'; keys: number }
   /** A rollback has protected (pinned) the backup of the current state, so that it can be undone. It writes nothing before this phase. */
   | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }

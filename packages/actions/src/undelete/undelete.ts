@@ -80,7 +80,7 @@ export async function applyUndelete(
   context: UndeleteContext,
 ): Promise<UndeletePlan> {
   const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
-  // The alarm is resolved only for an etcd target, because an API server may belong to another cluster.
+  // Resolve the mass-deletion alarm only if the keys were written directly to etcd. An API server may belong to another cluster.
   if ('target' in context && context.target.kind === 'etcd' && 'repository' in context.backups) {
     await endAlarm(applied, context.backups);
   }
@@ -134,9 +134,9 @@ function volumesOf({ target, ...context }: LocalContext): VolumeAccess {
 }
 
 /**
- * Returns whether an undelete must be planned again after it has waited for a terminating namespace. That is so if the plan would undo a
- * deletion that happened before the namespace was deleted. The selected objects still existed at the time of planning, so a new search is
- * needed to find their newest deletion.
+ * Returns whether an undelete must be planned again after it has waited for a terminating namespace to disappear. That is needed if the
+ * plan would undo a deletion from before the namespace was deleted. The selected objects still existed at the time of planning, and have
+ * since been deleted with the namespace. Only a new search finds that newer deletion.
  */
 function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
   const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));

@@ -34,7 +34,7 @@ export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
   write: () => Promise<Result>;
 }
 
-/** Options for waiting until the backups catch up. They are seconds behind the cluster, so a plan may have to wait. */
+/** Options for waiting until the backups catch up with the cluster. The backups are normally some seconds behind the cluster. */
 export interface BackupsWait {
   /** Called and awaited before each wait for the backups. */
   beforeWait?: (() => Promise<unknown>) | undefined;

@@ -4,7 +4,7 @@ import type { OnUndeleteProgress, UndeleteProgress } from './undelete-result.ts'
 import type { HeldPlan, RemoteUndoContext, UndoContext, UndoPlan, UndoRequest, UndoResult } from './undo-plan.ts';
 import { isRemote, type UndoSequence } from './undo-sequence.ts';
 
-/** Claims and namespaces that are being deleted are checked this often. */
+/** The interval at which terminating PersistentVolumeClaims and namespaces are checked. */
 const POLL_MS = 2_000;
 /**
  * A namespace that has been terminating for this long counts as stuck, and no longer delays writes to other namespaces. Pods have 30
@@ -17,13 +17,13 @@ const STUCK_AFTER_MS = 60_000;
  */
 const USUAL_WAIT_MS = 300_000;
 
-/** The callbacks through which a preparation interacts with the user. Each function may throw to cancel the preparation. */
+/** The callbacks for asking and informing the user while an undelete or a rollback is prepared. Each may throw to cancel. */
 export interface UndoDialog<Result> {
-  /** How long to wait for claims and namespaces that are still being deleted. */
+  /** How long to wait for PersistentVolumeClaims and namespaces that are still being deleted. */
   waitMs: number;
   /** Receives each plan before any action is taken on it. */
   review: (planned: Result) => Promise<void>;
-  /** The prompts for protecting volumes. Without them, the preparation writes nothing. */
+  /** The prompts for protecting volumes. Without them, no volume is protected, and nothing is written before the plan is applied. */
   volumes?: VolumeDialog<Result> | undefined;
 }
 
@@ -79,8 +79,8 @@ export class UndoPreparation<
   }
 
   /**
-   * Has the restorer service make the plan. That service may wait for the backups, and cannot be paused. The volumes are therefore
-   * protected in parallel with its wait.
+   * Asks the restorer service to make the plan. That service may wait for newer backups, and cannot be paused to protect volumes first. The
+   * volumes are therefore protected while the service is waiting.
    */
   async #planOnRestorer(request: Request): Promise<UndoPlan<Request, Result>> {
     let keeping: Promise<boolean> | undefined;
@@ -130,8 +130,8 @@ export class UndoPreparation<
     const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
     if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) return false;
     this.#announce({ phase: 'await-namespaces', namespaces: terminating });
-    // Report progress only when a new finalizer or the first status message appears. The list of blocking objects is not used, because it
-    // keeps changing while a namespace is emptied.
+    // Report progress only when a new finalizer or a namespace's first status message appears. Changes in the list of blocking objects are
+    // not reported, because that list keeps changing while a namespace is emptied.
     const causes = heldNamespaces.flatMap(({ holders, message }) => [
       ...holders.flatMap(({ finalizers }) => finalizers),
       ...(message === undefined ? [] : ['message']),

@@ -33,7 +33,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     return await (isRemote(context) ? this.#steps.askRestorers(request, context) : this.#planHere(request, context));
   }
 
-  /** Sets the volumes at risk to Retain, and writes none of the plan's keys. This is safe even if the plan is out of date. */
+  /** Sets the reclaim policy of the volumes at risk to Retain, and restores no keys. This is safe even if the plan is out of date. */
   async keepVolumesOnly(
     approved: Approved<Request, Result>,
     context: Local | RemoteUndoContext<Result>,

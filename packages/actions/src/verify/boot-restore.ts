@@ -10,7 +10,7 @@ import { awaitRead } from './rehearse-recovery.ts';
 import { reserveAddress, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
 
 export interface BootOptions {
-  /** The installed etcd binaries, at least one. The one nearest to the backup's version is started. */
+  /** The installed etcd binaries; there is at least one. The binary whose version is closest to the backup's etcd version is started. */
   etcds: readonly Binary[];
   /** A private directory for the data. The caller removes it. */
   directory: string;

@@ -25,7 +25,8 @@ export function memoryObstacle(
   { hostBytes, containerBytes } = readMemory(),
 ): string | undefined {
   const needed = EMPTY_ETCD_BYTES + plainBytes + keys * INDEX_BYTES_PER_KEY;
-  // Linux counts the memory-mapped database of the host's own etcd as available memory, but that etcd needs it.
+  // Subtract the size of the database. The host's own etcd has its database mapped into memory and needs that memory, but Linux counts it
+  // as available.
   const spare = Math.max(0, Math.min(hostBytes - plainBytes, containerBytes));
   if (needed <= spare) return undefined;
   return `no test etcd was started, because it needs about ${Math.ceil(needed / MB)} MB of memory and only ${Math.floor(spare / MB)} MB is available`;

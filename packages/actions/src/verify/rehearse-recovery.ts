@@ -24,14 +24,14 @@ import { reserveAddress, spawnScratchEtcd } from './scratch-etcd.ts';
 
 /** The timeout for etcd's start. etcd reads its whole database first, which takes minutes for the largest databases on slow disks. */
 const BOOT_MS_MAX = 30 * 60_000;
-/** Interval between attempts to read; also the precision of the measured time. */
+/** The interval between attempts to read from the starting etcd. It is also the precision of the measured start time. */
 const POLL_MS = 25;
 /** The request timeout is long, because a write waits for the disk, which the restore has just kept busy. */
 const REQUEST_TIMEOUT_MS = 60_000;
 const PROBLEM_LENGTH_MAX = 1_000;
 
 export interface RehearsalOptions {
-  /** The installed etcd binaries, at least one. The one nearest to the backup's version is started. */
+  /** The installed etcd binaries; there is at least one. The binary whose version is closest to the backup's etcd version is started. */
   etcds: readonly Binary[];
   /** True if the backed-up cluster needs neither TLS nor a password. The test etcd then runs without a certificate, too. */
   isOpen: boolean;
@@ -65,7 +65,7 @@ async function rehearse(
   const address = await reserveAddress(scratch.path, { isOpen });
   const access = { ...address.access, requestTimeoutMs: REQUEST_TIMEOUT_MS };
   const dataDir = join(scratch.path, 'restored');
-  // Full snapshots after the planned one are hidden from the restore, so that it does not choose one of them instead.
+  // Hide the full snapshots that are newer than the one to be tested. Otherwise the restore could use one of them instead.
   const timelines = inventory.timelines.map((one) => ({
     ...one,
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
@@ -103,7 +103,7 @@ async function rehearse(
 
 /**
  * Returns the quota for the test etcd, or -1 for no quota. No quota is applied if the cluster's quota is unknown and the database exceeds
- * etcd's default quota, because the cluster must then have had a larger one.
+ * etcd's default quota. The cluster must then have had a quota above the default.
  */
 function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcome): number {
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;

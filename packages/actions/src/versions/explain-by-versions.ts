@@ -21,7 +21,8 @@ const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Returns whether deleted or replaced objects in a versioned bucket may explain this error. It is false if the error already mentions them.
+ * Returns whether this error may be caused by backup files that were deleted or replaced in a versioned bucket. Returns false if the error
+ * already includes that explanation.
  */
 export function mayBeExplainedByVersions(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && MISSING_OR_DAMAGED.has(error.code) && error.facts['versions'] === undefined;
@@ -50,7 +51,7 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const described = view.kind === 'read' ? describeChanges(view) : undefined;
   if (described === undefined) return error;
   const { what, remedy, asOf } = described;
-  // If --store-as-of already selects a time before the changes, they are not the cause of the error.
+  // If --store-as-of already selects a time before the files were deleted or replaced, those changes cannot have caused the error.
   const isBeforeChanges = (store.asOfMs ?? Infinity) <= Date.parse(asOf);
   if (store.asOfMs === Date.parse(asOf) || (isBeforeChanges && error.code !== 'NO_BACKUP')) return error;
   return withMore(error, {

@@ -57,7 +57,7 @@ export interface Protected {
 /**
  * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. Planning
  * finds the locks that expire too early, and normally writes nothing. The exception is a bucket that does not report its default lock
- * period. One small object (a hold record) is then written, and the period is taken from its lock.
+ * period. To learn that period, one small object (a hold record) is written, and the lock that the bucket gives it is read.
  * @throws EtcdOpsError USAGE, NO_BACKUP; the errors of planning the restore, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
@@ -78,7 +78,7 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
   return { ...locks, inventory, point };
 }
 
-/** Extends the locks, and reads from the store what is protected afterwards. */
+/** Extends the object locks, and then reads from the store which revisions are protected. */
 export async function applyProtect(plan: ProtectPlan, context: ProtectContext): Promise<Protected> {
   const { store, signal, onProgress } = context;
   const report = await extendLocks(store, plan, {
@@ -88,7 +88,7 @@ export async function applyProtect(plan: ProtectPlan, context: ProtectContext): 
   return await resultOf(plan, report, context);
 }
 
-/** Describes a plan that is not applied, with what is protected now. */
+/** Describes the plan without applying it, and reports which revisions are currently protected by object locks. */
 export async function previewProtect(plan: ProtectPlan, context: ProtectContext): Promise<Protected> {
   return await resultOf(plan, undefined, context);
 }

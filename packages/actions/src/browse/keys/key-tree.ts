@@ -73,7 +73,7 @@ export async function keyTree(
     child.keys++;
   }
   if (now !== undefined) {
-    // Keys that were added later can create any number of new children. The page may therefore grow, but by at most `limit` more children.
+    // Keys that exist only in the later state can add any number of folders and keys to this page. At most `limit` of those are added.
     const max = children.size + limit;
     for await (const [key, change] of countedChanges(then, now, { from, to: end })) {
       const child = childWith(key, max);

@@ -9,8 +9,9 @@ interface Measured {
 }
 
 /**
- * Sums keys and bytes for one level of the console's usage map, and returns its `limit` largest parts. A part is a folder, kind, namespace
- * or single key. With `before`, an earlier state of the cluster, the parts are ranked by their change in size.
+ * Counts keys and bytes for one level of the console's usage map, which shows what takes up space in etcd. Returns the `limit` largest
+ * entries, each of which is a folder, kind, namespace or single key. If an earlier state of the cluster is given in `before`, the entries
+ * are ranked by their change in size.
  */
 export async function measureUsage(
   moment: StoredMoment,

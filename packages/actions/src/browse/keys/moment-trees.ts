@@ -23,8 +23,9 @@ export class MomentTrees {
   readonly #pages = new KeptAnswers<TreePage>(PAGES_KEPT);
 
   /**
-   * Returns one page of a tree. `moments` holds the state to show and, optionally, a later state to compare with. `name` is the cache key
-   * of these states. With `counts: 'if-quick'`, folder counts are omitted if the page is not cached and counting would be slow.
+   * Returns one page of the key tree or object tree. `moments` holds the state to show and, optionally, a later state to compare with.
+   * `name` identifies these states in the cache. With `counts: 'if-quick'`, folder counts are omitted if the page is not cached and
+   * counting would be slow.
    */
   async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
     const { counts, ...wanted } = query;

@@ -41,8 +41,8 @@ export class OpenedMoments implements AsyncDisposable {
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
     const opened = this.#entry(source, id);
     try {
-      // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the next call throws the error.
-      // The error must be kept for that call, which would otherwise start opening the state again.
+      // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the error is kept, and the next
+      // call throws it. Without the kept error, the next call would start opening the state again and never report the failure.
       await withTimeout(opened.moment, SOON_MS);
     } catch (error) {
       this.#opened.delete(opened.name);
@@ -64,7 +64,7 @@ export class OpenedMoments implements AsyncDisposable {
       return await read(await this.#momentOf(opened));
     } catch (error) {
       if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) {
-        // Evict the damaged state, so that the next call opens it again, from other backups if there are any.
+        // Remove the damaged state from the cache. The next call then restores the state again, from other backup files if there are any.
         if (this.#opened.get(opened.name) === opened) this.#opened.delete(opened.name);
         opened.isDamaged = true;
       }

@@ -9,7 +9,7 @@ export type PartName = Pick<UsagePart, 'name' | 'node' | 'key'>;
 /** One entry of the usage map: a folder, kind, namespace or key. */
 export interface LevelPart {
   isKey: boolean;
-  /** Returns the name of the part. It is called only for the parts that are shown. */
+  /** Returns the display name of this entry. It is called only for the entries that are shown. */
   describe: () => PartName;
 }
 
@@ -22,7 +22,7 @@ export interface UsageLevel {
    * undefined for a key that is not on this level. Keys must be passed in order.
    */
   partOf: (key: Buffer) => LevelPart | undefined;
-  /** True if all keys of a part are consecutive, so that a part is complete when the next part begins. */
+  /** True if the keys of each entry (such as a folder) are consecutive, so that an entry is complete when the next one begins. */
   isInOrder: boolean;
 }
 
@@ -134,7 +134,7 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
   };
 }
 
-/** The name of the part that collects all keys that are not Kubernetes objects. It is the only part without `node` and `key`. */
+/** The name of the usage map's entry for all keys that are not Kubernetes objects. No other entry lacks both `node` and `key`. */
 const OTHERS = '…';
 
 /** Returns the name of the kind with this key prefix, such as `pods`. The `x` is a dummy object name, which makes the prefix a key. */

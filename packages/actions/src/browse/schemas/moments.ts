@@ -118,7 +118,7 @@ export const searchQuerySchema = z.object({
 });
 export type SearchQuery = z.infer<typeof searchQuerySchema>;
 
-/** The HTTP server sets `secrets`, so a browser cannot choose it. */
+/** A search in values. The HTTP server sets the field `secrets`, so a browser cannot choose whether Secrets are searched. */
 export const valueSearchQuerySchema = searchQuerySchema.extend({
   secrets: z.boolean().default(false).describe('Also search in Secrets'),
 });

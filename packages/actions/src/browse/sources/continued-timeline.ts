@@ -11,9 +11,10 @@ export interface RunningKeys {
 }
 
 /**
- * Checks whether the running cluster continues the newest timeline (an unbroken history of revisions) in the backups. It does if etcd has
- * the last change that was backed up. Returns the timeline's number, or undefined if the cluster has diverged. For example, after a restore
- * that is not backed up yet, one revision number means different data in etcd and in the backups.
+ * Checks whether the running cluster continues the newest timeline (an unbroken history of revisions) in the backups. The cluster continues
+ * that timeline if etcd has the last change that was backed up. Returns the timeline's number, or undefined if the cluster has diverged.
+ * For example, a cluster that was restored and not backed up since has diverged: the same revision number means different data in etcd and
+ * in the backups.
  */
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();
@@ -47,7 +48,8 @@ async function readLastChange(source: Source, newest: StateId): Promise<HistoryE
 }
 
 /**
- * Returns whether etcd made this change at this revision. If the revision is compacted or the read is not permitted, the result is true.
+ * Returns whether etcd has this backed-up change at the same revision. If that cannot be checked, because the revision is compacted or the
+ * read is not permitted, the result is true.
  */
 async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEntry): Promise<boolean> {
   try {

@@ -7,14 +7,14 @@ type Timeline = Inventory['timelines'][number];
 type DeltaEntry = Timeline['deltas'][number];
 
 /**
- * The maximum total size of the deltas that are downloaded for a chart. Above this size, revisions are counted from the deltas' names
- * instead. Without the limit, a long time span could download a whole day of changes.
+ * The maximum total size of the deltas that are downloaded for a chart. Above this size, the chart counts revisions from the revision
+ * ranges in the deltas' file names. Without the limit, a chart of a long time span could download a whole day of changes.
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
- * These caches are shared by the whole process. The restorer service reopens its repositories every minute, so a cache that belonged to one
- * repository would be lost each time.
+ * These caches are shared by the whole process. A cache cannot belong to a repository object, because the service that answers the
+ * console's queries (the restorer) recreates those objects every minute.
  */
 const DELTA_COUNTS = new DeltaCounts();
 const READS = new ReadCache();
@@ -69,8 +69,8 @@ export async function countActivity(
 }
 
 /**
- * Returns the revision ranges of the deltas in and around a time span, without overlaps. Overlaps arise because a merged delta and its
- * source deltas exist side by side until the source deltas are deleted.
+ * Returns the revision ranges of the deltas in and around a time span, without overlaps. Deltas can overlap after small deltas have been
+ * merged into a larger one, because the small deltas are deleted only later.
  */
 function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];

@@ -24,7 +24,10 @@ interface TimeSpan {
   toMs: number;
 }
 
-/** The change counts of a delta, and the time span that they cover. The start or end is infinite if the delta has no changes beyond it. */
+/**
+ * The change counts of a delta, and the time span that they cover. The span's start is -Infinity if the delta has no earlier changes, and
+ * its end is Infinity if the delta has no later changes.
+ */
 type Counted = TimeSpan & { tallies: Tally[] };
 
 /**

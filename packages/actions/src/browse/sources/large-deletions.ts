@@ -20,7 +20,7 @@ type Burst = Activity['bursts'][number];
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
 const LABELS_MAX = 5;
-/** A deletion of more keys than this is selected by its namespace or folder, instead of key by key. */
+/** If a deletion removed more keys than this, the console selects them for an undelete by namespace or folder, instead of one by one. */
 const NAMED_KEYS_MAX = 20;
 /** Maximum number of keys that `selectionSchema` accepts. */
 const SELECTED_KEYS_MAX = 1_000;
@@ -89,8 +89,8 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
 }
 
 /**
- * Returns where the deleted keys were, and the selection with which an undelete restores them. The `root` of a removed key is the object
- * whose deletion caused its removal, such as the Deployment of a Pod.
+ * Returns the folder or namespace of the deleted keys, and the key selection that an undelete needs to restore them. The `root` of a
+ * removed key is the object whose deletion caused the key's removal, such as the Deployment of a Pod.
  */
 function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
   const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));

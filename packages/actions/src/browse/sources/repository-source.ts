@@ -39,7 +39,7 @@ export interface RepositorySourceOptions {
   store: ObjectStore;
   /** If set, this function is called instead of listing the store. It is used, for example, for backups converted from another tool. */
   readInventory?: () => Promise<Inventory>;
-  /** Asks the daemon or fleet to upload the changes that it has captured but not yet uploaded. It is absent if neither is known. */
+  /** Asks the daemon or fleet to upload the changes that it has captured but not yet uploaded. Absent if no daemon or fleet is known. */
   flush?: (options: FlushOptions) => Promise<UnstoredChanges | undefined>;
   identities: Identities | undefined;
   /** True for a converted copy of another tool's backups. The copy is temporary, so the states restored from it are not cached. */
@@ -47,20 +47,20 @@ export interface RepositorySourceOptions {
   flags: readonly string[];
   /** The flags that `etcd-ops unpin` needs to find the repository. Without them, the console does not suggest that command. */
   storeFlags?: readonly string[];
-  /** The retention policy. The console's timeline uses it to mark the full snapshots that will be deleted next. */
+  /** The retention policy. The console's time axis uses it to mark the full snapshots that will be deleted next. */
   retention?: Retention;
   /** Writes snapshot files for download. Without it, the console offers none. */
   snapshotWriter?: SnapshotWriter;
 }
 
 /**
- * How old the cached listing of the store may be when a user makes a request. The limit is short, so that the listing is current, but long
- * enough for all requests of one page to share a listing.
+ * The maximum age of the store's cached listing when a user makes a request. The limit is short, so that the listing is current. It is
+ * still long enough for all requests from one page of the console to share one listing.
  */
 const ASKED: ListingAges = { others: 2_000 };
 /**
- * How old the cached listing of the store may be for the timeline and the chart, which an open page polls all day. Most limits match the
- * intervals at which the restorer service refreshes the listing anyway.
+ * The maximum age of the store's cached listing for the console's time axis and activity chart, which a browser may poll all day. Most
+ * limits match the intervals at which the restorer service lists the store anyway.
  */
 const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /**

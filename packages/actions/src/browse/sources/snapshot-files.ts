@@ -73,7 +73,7 @@ export class SnapshotFiles implements AsyncDisposable {
       throw error;
     }
     const { ready, progress, expiry } = entry;
-    // Restarts the expiry, so that this caller also has the full time to download the file.
+    // Restart the timer that deletes the file, so that this caller also has the full time to download it.
     expiry?.refresh();
     if (ready === undefined) return { state: 'writing', ...progress };
     return { state: 'ready', name: fileName(wanted), bytes: ready.bytes, sha256: ready.sha256 };
@@ -102,8 +102,8 @@ export class SnapshotFiles implements AsyncDisposable {
     const before = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
       await before;
-      // The temporary directory is inside the cache of restored states. If this process is killed, the leftover files are deleted the next
-      // time that the cache opens a state.
+      // The temporary directory is created inside the on-disk cache of restored states. If this process is killed, the cache deletes the
+      // leftover files when it next opens a state.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
       const path = join(this.#scratch.path, `${++this.#count}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {

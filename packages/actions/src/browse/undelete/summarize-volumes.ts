@@ -22,7 +22,8 @@ export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => 
   }));
   const endangered = report.volumes?.filter(({ state }) => state === 'endangered') ?? [];
   const commands = keepCommands(endangered.map((one) => ({ ...one, name: one.key.split('/').at(-1)! })));
-  // These claims are restored without their data: the volume is `gone`, is `taken` by another claim, or will be a new, `empty` one.
+  // These PersistentVolumeClaims are restored without their data. Their volume is `gone`, is `taken` by another claim, or will be new and
+  // `empty`.
   const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
   const manualSteps = [...pauseSteps(report), ...oldDiskSteps(report, []), ...policySteps(report)];
   return {

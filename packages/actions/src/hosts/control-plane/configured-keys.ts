@@ -54,8 +54,9 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
 }
 
 /**
- * Returns whether these rules can decrypt values of a given form. A form is the encryption provider and key name of a value. The form
- * `plain` means an unencrypted Secret. Values of every KMS plugin count as readable, because only the plugin knows which keys it has.
+ * Returns whether these rules can decrypt values of a given `form`. A form consists of a value's encryption provider and key name. The form
+ * `plain` means an unencrypted Secret. If the rules include a KMS plugin, all values that the plugin encrypted are assumed to be readable,
+ * because only the plugin knows which keys it has.
  */
 function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   if (form === 'plain') {

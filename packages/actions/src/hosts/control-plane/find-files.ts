@@ -9,7 +9,7 @@ import { namedPaths, pathsInFlags, pathsInSettings } from './named-paths.ts';
 export interface ControlPlaneFiles {
   /** The files and directories to back up. A required file is listed even if it is missing, so that the backup fails. */
   paths: string[];
-  /** True if a recovery has stopped services, for example by moving their manifests. The files are then not in their usual state. */
+  /** True if a recovery has stopped services, for example by moving their static pod manifests. Files may then be missing or misplaced. */
   isRecovering: boolean;
 }
 
@@ -82,7 +82,8 @@ export function readRancherSettings(
       `/etc/{default,sysconfig}/${way}{,-server}`,
     ]),
   );
-  // The loop also visits the files that it appends, because one file may refer to others, as an admission configuration does.
+  // This loop appends files to `settings` and then visits them too. One configuration file may refer to others, as an admission
+  // configuration does.
   for (const file of settings) {
     for (const named of pathsInSettings(readText(file))) {
       const path = named.startsWith(`${root}/`) ? named : root + named;

@@ -26,8 +26,8 @@ export type FileState = 'new' | 'same' | 'replaced';
 
 export interface Placement {
   /**
-   * The files, in the order in which they are written. etcd's manifest is written last, because a host with that manifest counts as already
-   * set up.
+   * The files, in the order in which they are written. etcd's manifest is written last. A later run treats a host with that manifest as
+   * completely set up, so all other files must be in place before it.
    */
   files: PlacedFile[];
   /** The backed-up files that are not written. */

@@ -64,8 +64,8 @@ export function certificatesOf(pem = ''): X509Certificate[] {
 }
 
 /**
- * Returns whether a PEM file has expired. A bundle of CAs works while at least one of its CAs is valid. A certificate chain expires when
- * the first certificate in the file does.
+ * Returns whether a PEM file has expired. A bundle of CAs has expired only if all of its CAs have. A certificate chain has expired if its
+ * leaf certificate, which comes first in the file, has expired.
  */
 export function hasExpired(pem: string): boolean {
   const all = certificatesOf(pem);

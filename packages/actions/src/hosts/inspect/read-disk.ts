@@ -33,8 +33,8 @@ export interface HostDisk {
   /** The progress record that the most recent recovery of this etcd has left on the host. */
   record: HostRecord | undefined;
   /**
-   * The id (token) of the host's most recent recovery. It is set only if that recovery was for a different etcd, such as one for Kubernetes
-   * events.
+   * The id (token) of the most recent recovery on this host. It is set only if that recovery was for a different etcd on the same host,
+   * such as a separate etcd for Kubernetes events.
    */
   otherToken?: string | undefined;
 }

@@ -3,7 +3,7 @@ import { parseEnvironmentFile } from '@etcd-ops/core';
 import { programOf, type HostService } from './host-service.ts';
 import type { Parts } from './survey-host.ts';
 
-/** The drop-in that keeps a unit stopped. */
+/** The name of the systemd drop-in file that keeps a unit stopped. */
 export const DISABLE_FILE = 'zz-etcd-ops-hold.conf';
 /** The temporary drop-in with the flags for joining a cluster. It sorts after `DISABLE_FILE`, and so overrides it. */
 export const JOIN_FILE = 'zz-etcd-ops-join.conf';

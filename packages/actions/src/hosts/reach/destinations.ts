@@ -48,8 +48,8 @@ export function hostOfUrl(url: string): string {
 
 /**
  * Returns the SSH destinations to try for a member that is not listed in `--ssh`. They combine the hostnames in the member's peer URLs with
- * the user and port of `first`, the first entry of `--ssh`. If that entry uses a member name as its host, as in `admin@m1`, the member's
- * name is tried as a hostname before the others.
+ * the user and port of `first`, the first entry of `--ssh`. If the host in that entry is a member name, as in `admin@m1`, hosts are
+ * probably named after their members. This member's name is then the first hostname to try.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];

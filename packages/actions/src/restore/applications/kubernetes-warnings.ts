@@ -8,7 +8,7 @@ const KEYS_NAMED_MAX = 10;
 interface Reading {
   /** The path of the restored database. If it is absent, the state is read from the backups. */
   database?: string;
-  /** If true, the warnings for a restore to an earlier point in time are computed even if that means reading very large backups. */
+  /** If true, the warnings about restoring an earlier point in time are computed even if this requires reading very large backups. */
   isThorough?: boolean;
   scratchDir?: string | undefined;
   signal?: AbortSignal | undefined;
@@ -56,8 +56,8 @@ async function readState(
 }
 
 /**
- * Compares encryption keys by provider and name, which each encrypted value has in its header. A new secret that reuses an old key name is
- * not detected.
+ * Warns if the restored objects need encryption keys that may no longer be configured. Keys are compared by provider and name, which each
+ * encrypted value has in its header. If a key was replaced by a new key with the same name, that is not detected.
  */
 async function keyWarnings(
   planned: PlannedRestore,
@@ -82,7 +82,8 @@ async function keyWarnings(
   const readReplaced = async () =>
     keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
   const replaced = await readReplaced().catch(orElse(undefined));
-  // The data that is being replaced may itself come from an earlier restore. It then does not show which encryption keys are in use today.
+  // The data that this restore replaces may itself come from an earlier restore. Such data does not show which encryption keys are in use
+  // today.
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
   const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);

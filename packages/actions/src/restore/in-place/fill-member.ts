@@ -5,7 +5,7 @@ import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { giveTo, missingParents, type Owner } from '../owner.ts';
 import { CONTENT, FILLED, type InPlace, STAGED, stagedName } from './folder-names.ts';
 
-/** Returns whether the staging folder of this restore contains the complete new data. */
+/** Returns whether the new data is complete in the temporary (staging) folder, from which it will be moved into place. */
 export function isFilled({ id, dataDir }: InPlace): boolean {
   return existsSync(join(dataDir, stagedName(id), FILLED));
 }
@@ -39,14 +39,14 @@ export async function fillMember<Result>(
   }
 }
 
-/** Removes the staged data of a restore that was abandoned before it replaced the old data. The old etcd needs the disk space. */
+/** Removes the new data of a restore that was abandoned before it replaced the old data. This frees disk space that the old etcd needs. */
 export async function discardFill({ id, dataDir, walDir = dataDir }: InPlace): Promise<void> {
   for (const directory of new Set([dataDir, walDir])) {
     await rm(join(directory, stagedName(id)), { recursive: true, force: true });
   }
 }
 
-/** Creates the staging folder, and removes the staging folders of abandoned restores. */
+/** Creates the temporary (staging) folder for the new data, and removes such folders that abandoned restores have left behind. */
 async function prepare(directory: string, staged: string): Promise<void> {
   await makeDirectories(directory, 0o700);
   for (const name of await readdir(directory)) {

@@ -1,6 +1,6 @@
 /**
- * The folders of an in-place restore are inside the data directory, because the data directory may be the root of a volume. etcd only logs
- * a warning about unexpected folders.
+ * An in-place restore creates its working folders inside the data directory. They cannot be placed next to it, because the data directory
+ * may be the root of a volume. The extra folders are harmless: etcd only logs a warning about them.
  */
 
 /** The directories of a member, and the restore that replaces their data. */

@@ -35,8 +35,8 @@ import type { StoppedMember } from './stopped-member.ts';
 import { swapMember } from './swap-member.ts';
 
 /**
- * A safety margin for the revision bump. After a crash, clients may have seen revisions that are in the WAL but not in the database. etcd
- * commits its database so often that their number stays far below this margin.
+ * A safety margin for the revision bump. After a crash, clients may have seen revisions that are in the WAL but not in the database. The
+ * number of such revisions is far below this margin, because etcd commits its database frequently.
  */
 const UNCOMMITTED_REVISIONS_MAX = 1_000_000;
 
@@ -113,7 +113,7 @@ export async function applyInPlace(
   const movedTo: string[] = [];
   for (const directory of walDir === undefined ? [dataDir] : [dataDir, walDir]) {
     const aside = join(directory, asideName(place.id));
-    // Start scripts that traverse the data directory run as etcd's user, so that user needs access to this folder too.
+    // Give this folder to etcd's user too. Some start scripts run as that user, and traverse the whole data directory.
     if (owner !== undefined) {
       await lchown(aside, owner.uid, owner.gid);
     }

@@ -15,8 +15,8 @@ const REMOVAL_LOG = 'member_removal.log';
 const WAL_FILES = /\.(?:wal|tmp|broken)$/;
 
 /**
- * Runs the last step of an in-place restore. It moves the old data to `before-restore-<id>`, and the restored data from `restore-<id>` into
- * its place. It can be run again after a crash at any point, and does nothing once the swap is complete.
+ * Runs the last step of an in-place restore. It moves the old data to `before-restore-<id>`, and then moves the restored data from
+ * `restore-<id>` to where the old data was. It can be run again after a crash at any point, and does nothing once both moves are complete.
  * @throws EtcdOpsError DATA_DIR_IN_USE, DATA_DIR_BROKEN
  */
 export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void> {
@@ -30,7 +30,8 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   if (hasWork && (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
   }
-  // The WAL is replaced first. The staging folder in the data directory marks the replacement as unfinished, so it must be handled last.
+  // Replace the WAL first, and the data directory last. As long as `restore-<id>` exists in the data directory, it shows that the
+  // replacement is unfinished.
   if (walDir !== undefined) await swap(walDir, id, WAL_FILES);
   await swap(dataDir, id, DATA_ENTRIES);
   const beside = dirname(dataDir);

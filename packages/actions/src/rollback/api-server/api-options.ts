@@ -7,9 +7,9 @@ import type { RollbackRequest } from '../rollback-request.ts';
 type CommonOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds' | 'allowOtherCluster';
 
 /**
- * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause keeps new
- * options from being forgotten. Each option must be passed on, or be listed in `CommonOption` or `IdleOption`. An `IdleOption` has no
- * effect on an API server.
+ * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause causes a
+ * compile error if a new request option is not handled. Each option must be passed on, or be listed in `CommonOption` or `IdleOption`. An
+ * `IdleOption` has no effect on an API server.
  * @throws SelectionError as `apiOptions`.
  */
 export function rollbackApiOptions(request: RollbackRequest): ApiOptions {

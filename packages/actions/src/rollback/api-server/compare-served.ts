@@ -18,7 +18,7 @@ interface CompareOptions {
   orphans: boolean;
   /** The uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
-  /** True for a kind whose status is written by users, like any other field. */
+  /** True for a Kubernetes kind whose `.status` is written by users, and so is compared like any other field. */
   withStatus: boolean;
 }
 
@@ -57,8 +57,8 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
-  // While etcd-ops protects a volume with the Retain policy, an annotation records the original reclaim policy. A protected volume is not
-  // reverted, because that would remove the annotation.
+  // Do not revert a volume that etcd-ops is currently protecting with the Retain policy. Reverting would remove the annotation in which
+  // etcd-ops has recorded the volume's original reclaim policy.
   return hasSameSpec && former === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

@@ -46,7 +46,7 @@ export async function planThroughApi(
   const otherCluster = await otherClusterAt(api, { moment: saved.moment, root, encryption });
   const isObject = ({ key, location }: DecodedKey): boolean =>
     location !== undefined && key.toString('latin1').startsWith(`${root}/`);
-  // The modRevision shows that an encrypted object is unchanged, without decrypting it.
+  // Compare the modRevision, which shows whether an object is unchanged even if the object cannot be decrypted.
   const isUnchanged = ({ key, stored, modRevision }: DecodedKey): boolean =>
     stored?.form === 'encrypted' &&
     otherCluster === undefined &&
@@ -93,8 +93,8 @@ export async function planThroughApi(
 }
 
 /**
- * Marks a kind as left out of the rollback if the API server refused to list it. Without the list, newly created objects cannot be
- * detected.
+ * Leaves a Kubernetes kind out of the rollback if the API server refused to list its objects. Without that list, the rollback cannot find
+ * the objects that were created after the backup.
  */
 function unlisted(
   request: RollbackRequest,

@@ -14,8 +14,8 @@ interface Sides extends Pick<UndeleteOptions, 'encryption'> {
 }
 
 /**
- * The target of a rollback that goes through a Kubernetes API server. It offers the same read methods as an etcd target, so one planner
- * serves both. The server's URL stands in for the cluster id.
+ * The target of a rollback that goes through a Kubernetes API server. It has the same read methods as an etcd target, so that the same
+ * planning code works for both. The API server's URL is used in place of a cluster id.
  */
 export class ServedTarget {
   readonly served: ServedCluster;

@@ -17,7 +17,7 @@ export async function writeThroughApi(
   served: ServedCluster,
   context: LocalRollbackContext,
 ): Promise<Partial<RollbackResult>> {
-  // A safety check may have removed some of the planned requests.
+  // Send only the requests that are still in `steps`. The plan's safety checks may have removed some.
   const planned = new Set(steps.map(({ key }) => key));
   const requests = {
     steps: objects?.steps.filter(({ key }) => planned.has(key)) ?? [],
@@ -26,8 +26,8 @@ export async function writeThroughApi(
   const writer = new ApiWriter(requests, { ...context, api: served.api, orphans: request.orphans === true });
   const unwritten = await writer.writeAll();
 
-  // If an object's old ownerReferences could not be restored, nothing is deleted. Deleting its current owner could make the garbage
-  // collector remove the object too.
+  // If an object's old ownerReferences could not be restored, delete nothing. The object still refers to its current owner. If the rollback
+  // deleted that owner, Kubernetes' garbage collector could delete the object too.
   const endangered = unwritten.find(({ takesOwners }) => takesOwners === true);
   const withheld = withheldDeletions(steps, endangered);
   const deletions = endangered === undefined ? steps.filter(isObjectDeletion) : [];

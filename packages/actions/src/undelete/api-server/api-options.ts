@@ -8,8 +8,9 @@ import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
  */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
 /**
- * Options that have no effect when writing through an API server. The caller has already chosen the API server, and it need not belong to
- * the backed-up cluster. The API server also assigns leases, versions and addresses itself.
+ * Options that have no effect when writing through an API server. `kubeTarget` has already been used to choose the API server.
+ * `allowOtherCluster` is not needed, because the API server may belong to any cluster. The other options concern leases, versions and
+ * addresses, which the API server assigns itself.
  */
 export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 

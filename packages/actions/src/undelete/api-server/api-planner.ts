@@ -224,8 +224,8 @@ class ApiPlanner {
       }
     } catch (error) {
       const { status, message } = refusalInPlan(error);
-      // Tolerate a Namespace or CRD that cannot be read, because a namespace administrator may not have that permission. If it turns out to
-      // be missing, the API server later rejects the objects that need it.
+      // It is not an error if a Namespace or CRD cannot be read, because the administrator of a single namespace may not have that
+      // permission. If the Namespace or CRD is in fact missing, the API server later rejects the objects that need it.
       const isNamespaceOrCrd = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
       return status === 403 && isNamespaceOrCrd && (isImplied || location.kind === 'Namespace')
         ? []
@@ -274,7 +274,7 @@ class ApiPlanner {
     return [];
   }
 
-  /** Records a claim's volume if the volume's reclaim policy must be set to Retain, or if an earlier run has already set it. */
+  /** Records the volume of a PersistentVolumeClaim if its reclaim policy must be set to Retain, or if an earlier run has already set it. */
   async #noteVolume(claim: PortableObject, today: ServedObject | undefined): Promise<void> {
     const { source } = claim;
     const volumeKey = volumeKeyOf(source) ?? snapshotContentKeyOf(source);
@@ -301,7 +301,7 @@ class ApiPlanner {
     return await this.#context.api.get(objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }));
   }
 
-  /** Returns whether an existing claim should be bound to its old volume, but is bound to a different volume. */
+  /** Returns whether an existing PersistentVolumeClaim should be bound to its old volume, but is bound to a different volume. */
   async #hasOtherVolume(one: PortableObject, today: ServedObject): Promise<boolean> {
     const volume = oldVolumeOf(one);
     return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
@@ -315,9 +315,9 @@ class ApiPlanner {
   }
 
   /**
-   * Chooses the volume for a restored claim. The claim gets its old volume if this cluster has that volume and it is not bound. Otherwise
-   * the claim gets a new, empty volume. The old volume is never recreated, because its disk may still be in use in the cluster that was
-   * backed up.
+   * Chooses the volume for a restored PersistentVolumeClaim. The claim gets its old volume if that volume exists in this cluster and is not
+   * bound. Otherwise the claim gets a new, empty volume. The old volume is never recreated, because its disk may still be in use in the
+   * cluster that was backed up.
    * @returns the volume, if it must be unbound from the deleted claim first.
    */
   async #chooseVolume(claim: PortableObject): Promise<ServedObject | undefined> {
@@ -354,8 +354,8 @@ class ApiPlanner {
   }
 
   /**
-   * Looks up the owners that are not being restored. If the cluster has an object with the owner's kind and name, that object is taken as
-   * the owner.
+   * Looks up those owners of the restored objects that are not being restored themselves. If the cluster has an object with an owner's kind
+   * and name, that object is used as the owner.
    */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
     const returning = new Set(wanted.map(oldUidOf));

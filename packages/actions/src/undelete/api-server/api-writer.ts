@@ -26,7 +26,7 @@ import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
  */
 const RETRY_DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
-/** This delay gives Kubernetes' garbage collector time to act on the watch event of a write. */
+/** How long to wait before reading written objects back. The wait gives Kubernetes' garbage collector time to react to the writes. */
 const SETTLED_MS = 3_000;
 /** Maximum number of conflicts for one write. Each conflict means that a controller updated the object's status at the same time. */
 const CONFLICTS_MAX = 8;
@@ -179,8 +179,8 @@ export class ApiWriter {
   }
 
   /**
-   * Returns the manifest with the new uids of its owners. Returns undefined if none of the owners exists, because Kubernetes would then
-   * delete the object.
+   * Returns the manifest with the current uids in its ownerReferences. Returns undefined if none of the owners exists, because Kubernetes
+   * would immediately delete such an object again.
    */
   #withOwners({ key, location, manifest, ownerReferences, isOrphaned }: ApiStep): JsonObject | undefined {
     const owners = ownerReferences.flatMap((owner) => {
@@ -211,7 +211,8 @@ export class ApiWriter {
         namespace: undefined,
         name: textIn(volume.metadata['name']),
       });
-      // The volume stays reserved for a claim of this name. The resourceVersion makes the patch fail if another claim has taken it.
+      // The volume stays reserved for a PersistentVolumeClaim of this name. The patch includes the volume's resourceVersion, so that it
+      // fails if another claim has taken the volume in the meantime.
       const today = await api.get<ServedObject>(path);
       const isUntaken = today !== undefined && fieldAt(today, 'spec', 'claimRef', 'uid') === oldUidOf(step);
       const { resourceVersion } = (isUntaken ? today : volume).metadata;

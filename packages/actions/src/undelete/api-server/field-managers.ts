@@ -4,9 +4,9 @@ import type { PortableObject } from '@etcd-ops/undo/undelete';
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
- * Returns the merge patch that gives a written object its old field managers back. Without the patch, the next server-side apply would
- * conflict with etcd-ops. The patch must be a separate request that sets no other field, because an API server makes the client the manager
- * of every field that a request sets.
+ * Returns the merge patch that gives a written object its old field managers back. Without the patch, etcd-ops would be the manager of all
+ * fields, and the user's next server-side apply would conflict. The patch must be a separate request that sets no other field, because an
+ * API server makes the client the manager of every field that a request sets.
  */
 export function managersPatch({ source }: PortableObject): JsonObject | undefined {
   const entries = fieldAt(source.stored.object, 'metadata', 'managedFields');

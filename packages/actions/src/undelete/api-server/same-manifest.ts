@@ -46,9 +46,9 @@ export function asStored(object: JsonObject): JsonObject {
 }
 
 /**
- * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. Cleaning a manifest keeps the
- * addresses that a user chose, which it recognises by `managedFields`. An already cleaned manifest has no `managedFields`, so cleaning it
- * again would drop those addresses.
+ * Removes the cluster IPs and node ports from a Service's spec, so that they can be compared separately. They would otherwise be lost when
+ * a manifest is cleaned of server-set fields for the second time. Cleaning keeps only the addresses that `managedFields` shows a user to
+ * have chosen, and the first cleaning removes `managedFields`.
  */
 function withoutAddresses({
   clusterIP,

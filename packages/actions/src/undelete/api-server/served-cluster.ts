@@ -105,7 +105,7 @@ export class ServedCluster {
     });
   }
 
-  /** Returns the current revision of etcd, which every list response contains. */
+  /** Returns the current revision of etcd, which the API server reports in every list response. */
   async revision(): Promise<number> {
     const namespace = this.#reach.namespaces?.[0] ?? 'default';
     let refusal: unknown;

@@ -30,8 +30,9 @@ interface Resource {
 }
 
 /**
- * Finds the kinds whose objects are stored below an API server's key prefix. The kinds of extension API servers, such as metrics or
- * Calico's views of its own resources, are excluded. Their objects are in no backup, so they would all appear to be new.
+ * Finds the Kubernetes kinds whose objects are stored in etcd below an API server's key prefix. The kinds of extension API servers, such as
+ * metrics or Calico's views of its own resources, are excluded. Their objects are in no backup, so a comparison with a backup would report
+ * them all as new.
  * @throws EtcdOpsError KUBERNETES_FAILED
  */
 export async function discoverKinds(

@@ -59,8 +59,8 @@ export async function describeVolumes(
 }
 
 /**
- * Returns a revision at which a backed-up key can be read. An undelete may restore its keys from several revisions. The result is the
- * earliest of those revisions that follows this key's final write.
+ * Returns a revision at which a key can be read from the backups. An undelete may restore its keys from several revisions. Of those
+ * revisions, this returns the earliest one at which the key already had its last value.
  */
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');

@@ -21,8 +21,8 @@ import type { VolumeAccess } from './volume-access.ts';
 /** Maximum number of attempts for one write. Each conflict means that a controller wrote the object at the same time. */
 const ATTEMPTS_MAX = 8;
 /**
- * How long to wait for a claim to be bound. The controller binds a claim as soon as it sees it, and rechecks all volumes every 15 s
- * (`--pvclaimbinder-sync-period`).
+ * How long to wait for a PersistentVolumeClaim to be bound. Kubernetes binds a claim as soon as it sees the claim, and rechecks all volumes
+ * every 15 s (`--pvclaimbinder-sync-period`).
  */
 const BINDING_MS_MAX = 60_000;
 const BINDING_POLL_MS = 500;
@@ -41,15 +41,15 @@ export interface VolumeContext {
   clock?: Pick<Clock, 'now' | 'sleep'>;
 }
 
-/** Returns whether a plan has changes to make to volumes, even if it writes no key. */
+/** Returns whether the plan of an undelete or a rollback changes any volumes. It may do so even if it restores no key. */
 export function hasVolumeWork({ volumes = [], pendingDeletions = [] }: VolumeReport): boolean {
   return volumes.length > 0 || pendingDeletions.some(({ action }) => action === 'cancel');
 }
 
 /**
- * Sets the reclaim policy of the endangered volumes to Retain, and then cancels the pending deletions if the request allows it. A volume is
- * `endangered` if its claim is deleted and its reclaim policy would erase the disk. Afterwards, the volume's state is `kept`, or `lost` if
- * it was already gone.
+ * Sets the reclaim policy of the endangered volumes to Retain. It then cancels the deletions that are still in progress, if the request
+ * allows it. A volume is `endangered` if its PersistentVolumeClaim is deleted and its reclaim policy would erase the disk. Afterwards, the
+ * volume's state is `kept`, or `lost` if the volume was already gone.
  */
 export async function keepVolumes<Report extends VolumeReport>(
   report: Report,

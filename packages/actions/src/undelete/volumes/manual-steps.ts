@@ -71,7 +71,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
 }
 
 /**
- * Returns the manual steps that reattach recreated claims to their old disks.
+ * Returns the manual steps that reattach recreated PersistentVolumeClaims to their old disks.
  * @param flags The flags with which `undelete` connects to the backups and the cluster.
  */
 export function oldDiskSteps(
@@ -88,7 +88,8 @@ export function oldDiskSteps(
       const [namespace, { revision }] = [locate(own[0]!.key).namespace!, own[0]!];
       const [claims, users] = [own.map(({ key }) => key), own.flatMap((one) => one.users)];
       const fresh = own.flatMap(({ newVolume }) => newVolume ?? []);
-      // Deleting a StatefulSet could also delete the claims of its healthy replicas, so only the pods of these claims are deleted.
+      // Delete only the pods that use these PersistentVolumeClaims. Deleting the StatefulSet could also delete the claims of its healthy
+      // replicas.
       const pods = own.flatMap((one) =>
         one.users.filter(isSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
       );

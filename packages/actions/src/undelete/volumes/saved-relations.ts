@@ -5,7 +5,10 @@ import type { SavedKeys } from '../read-saved-keys.ts';
 
 const WORKLOAD_RESOURCES = ['statefulsets', 'deployments', 'daemonsets'];
 
-/** Looks up in the backup which workloads mounted a claim, and which GitOps controller applied an object. Keys are latin1 text. */
+/**
+ * Looks up in the backup which workloads mounted a PersistentVolumeClaim, and which GitOps controller applied an object. Keys are latin1
+ * text.
+ */
 export class SavedRelations {
   readonly #saved: SavedKeys;
   readonly #encryption: UndeleteOptions['encryption'];
