@@ -1,8 +1,8 @@
 const ACCIDENT_SUFFIX = '-all';
 
 /**
- * Returns the id of the accident (a quick series of deletions) that a deletion belongs to. The id can be used even before the accident's
- * later deletions have happened.
+ * Returns the id of the accident (a quick series of deletions) that a deletion belongs to. The id is derived from the deletion's id, so it
+ * can be used while more deletions are still being added to the series.
  */
 export function accidentId(deletionId: string): string {
   return deletionId + ACCIDENT_SUFFIX;

@@ -30,7 +30,7 @@ import { RevisionTimes } from './revision-times.ts';
 import { planSegments, storedSegments, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
-  /** The timeline to read. Default: the newest timeline with a full snapshot. */
+  /** The backup history (timeline) to read. The default is the newest timeline that has a full snapshot. */
   timeline?: number | undefined;
   /** The directory for full snapshots that are not plain local files. Default: the system's temporary directory. */
   scratchDir?: string | undefined;
@@ -40,8 +40,8 @@ export interface BackupHistoryOptions {
 
 /**
  * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. A timeline is one linear history
- * of revisions. `lineage` extends it with the older timelines from which the cluster was restored. The last snapshot read stays open until
- * disposal.
+ * of revisions. If the cluster was restored from an older timeline, `lineage` includes that timeline too. The most recently read snapshot
+ * stays open until this object is disposed.
  */
 export class BackupHistory implements AsyncDisposable {
   readonly lineage: Lineage;
@@ -55,9 +55,9 @@ export class BackupHistory implements AsyncDisposable {
   #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
   /**
-   * Opens the history for a search. The constructor includes an earlier timeline (a history from before a restore) only if a manifest
-   * records that the cluster was restored from it. This method includes earlier timelines even without that record. It throws the same
-   * errors as `openLineage`.
+   * Opens the history for a search, including the earlier timelines (histories from before a restore). In contrast, the constructor
+   * includes an earlier timeline only if a manifest records that the cluster was restored from it. This method throws the same errors as
+   * `openLineage`.
    */
   static async open(
     store: ObjectStore,
@@ -88,8 +88,8 @@ export class BackupHistory implements AsyncDisposable {
   }
 
   /**
-   * Returns the segments of the history, newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED,
-   * CANCELLED.
+   * Returns the history as consecutive revision ranges (segments), newest first. Reading them may throw IDENTITY_MISSING,
+   * DamagedObjectError, STORE_FAILED, CANCELLED.
    */
   segments(): HistorySegment[] {
     const { identities, signal } = this.#options;
@@ -109,7 +109,7 @@ export class BackupHistory implements AsyncDisposable {
     return await times.of(revision);
   }
 
-  /** Returns the key of the stored object that contains a revision. */
+  /** Returns the object key of the backup file that contains a revision. */
   objectKeyOf(revision: Revision): string {
     const { full, deltas } = this.#plans.find(({ after }) => after < revision) ?? this.#plans.at(-1)!;
     return (deltas.find(({ last }) => last >= revision) ?? full).key;

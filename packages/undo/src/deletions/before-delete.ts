@@ -12,7 +12,7 @@ export async function findBeforeDelete(
   options: BeforeDeleteOptions = {},
 ): Promise<BeforeDelete | undefined> {
   if ((wanted.key ?? wanted.prefix ?? wanted.namespace ?? wanted.objects) === undefined) return undefined;
-  // The search is loaded on demand, because it needs the table of all Kubernetes kinds, which other restores do not.
+  // Import the search only when it is needed. It loads the table of all Kubernetes kinds, which other restores do not use.
   const { findRestorePoint } = await import('./restore-point.ts');
   return await findRestorePoint(store, inventory, wanted, options);
 }

@@ -37,8 +37,8 @@ const SAMPLES_A_STEP = 512;
 
 export interface ScannerOptions {
   /**
-   * Whether to keep earlier writes in memory, so that the lease or the owners of a deleted key are known. This is costly, and is meant for
-   * callers that cannot query the cluster.
+   * Whether to keep earlier writes in memory, so that the lease or the owners of a deleted key are known. This uses more resources, and is
+   * meant for callers that cannot ask the running cluster for that information.
    */
   remembers: boolean;
   /**
@@ -54,8 +54,9 @@ export interface ScannerOptions {
 }
 
 /**
- * Scans MVCC rows, and collects their deletions into a `ChangeSummary`. Only a few bytes of an ordinary write are read. Besides tombstones,
- * it collects hashes of created keys, and "marks": the writes that set a deletionTimestamp or Helm's status `uninstalling`.
+ * Scans the rows of etcd's MVCC history (one row per put or delete), and collects the deletions into a `ChangeSummary`. Only a few bytes of
+ * an ordinary put are read. Besides tombstones, the scanner collects the hashes of created keys, and "marks". A mark is a write that sets a
+ * deletionTimestamp or Helm's status `uninstalling`.
  */
 export class ChangeScanner {
   readonly #registries = new KnownRegistries();
@@ -70,7 +71,7 @@ export class ChangeScanner {
   #events: KeyEvent[] = [];
   #queueTombstones: KeyEvent[] = [];
   #omitted = new Map<string, number>();
-  /** The newest sampled tombstone, and how many tombstones were skipped since. */
+  /** The most recent tombstone that was kept as a sample, and how many tombstones were skipped since. */
   #sample = { key: '', skipped: 0, skips: 0 };
   #creations = new DataView(new ArrayBuffer(0));
   #creationBytes = 0;
@@ -103,8 +104,8 @@ export class ChangeScanner {
   }
 
   /**
-   * Returns the summary of the rows that were added since the last call.
-   * @param times When the rows were observed, preceded by the last known time before them.
+   * Returns the summary of the changes that were added since the last call.
+   * @param times The times at which these changes were captured. The first entry is the last known time before them.
    */
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
     const [events, queueTombstones] = [this.#events, this.#queueTombstones];
@@ -187,8 +188,8 @@ export class ChangeScanner {
     }
     if (form === undefined) {
       if (isCreation) this.#addCreation(data, block.main(row));
-      // Keys with a lease are not counted as queue entries, because only the running cluster can show whether such a key expired or was
-      // deleted.
+      // Do not count a key with a lease as an entry of a work queue. When such a key is removed, only the running cluster can show whether
+      // it expired or was deleted.
       if (isCreation && !isLeased) this.#queues?.created(data, this.#key);
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;

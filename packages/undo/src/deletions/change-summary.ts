@@ -17,17 +17,20 @@ export interface KeyWrite {
 export interface KeyEvent {
   revision: Revision;
   key: string;
-  /** It is undefined for a tombstone. */
+  /** The details of the write, or undefined if this event is a tombstone. */
   write?: KeyWrite | undefined;
   /** For an encrypted namespace or CRD, the size of its value. This field is not written to the stored summary. */
   hiddenBytes?: number | undefined;
 }
 
-/** An index of the deletions and creations in the revisions `first` to `last`, so that deletions can be listed without reading deltas. */
+/**
+ * An index of the keys that were deleted or created in the revisions `first` to `last`. With it, deletions can be listed without reading
+ * the deltas.
+ */
 export interface ChangeSummary {
   first: Revision;
   last: Revision;
-  /** The tombstones, and the writes that explain them. Such a write may be older than `first`. */
+  /** The tombstones, and the earlier writes that show why the keys were deleted. Such a write may precede the revision `first`. */
   events: KeyEvent[];
   /**
    * The deletions in folders where keys are created as fast as they are deleted, such as work queues. These deletions never raise an alarm.
@@ -42,8 +45,8 @@ export interface ChangeSummary {
   /** Prefixes below which API servers keep their objects. */
   registries: string[];
   /**
-   * Set if the scanner exceeded its event limit and kept only a sample. It maps each tombstone in `events` to the number of tombstones that
-   * were omitted after it. Such a summary is not stored.
+   * Set if there were too many tombstones, so that `events` has only a sample. This maps each tombstone in `events` to the number of
+   * tombstones that were omitted after it. A summary with only a sample is not written to the store.
    */
   omitted?: ReadonlyMap<string, number> | undefined;
 }

@@ -13,7 +13,10 @@ export interface DeletionScope {
    * removed along with another object, such as their namespace.
    */
   range: KeyRange;
-  /** Returns the target that a key belongs to; undefined when it is not selected. Each target has deletions of its own. */
+  /**
+   * Returns which selected key, prefix, object or namespace (target) a key belongs to, or undefined if the key is not selected. Deletions
+   * are searched for each target separately.
+   */
   targetOf: (key: string) => string | undefined;
   /** The search ends once it has found a deletion for this many of the selected keys, prefixes, objects or namespaces. */
   targetCount: number;
@@ -42,11 +45,11 @@ export type VisitRow = (row: HistoryRow) => void;
 export interface HistorySegment {
   after: Revision;
   to: Revision;
-  /** Visits the rows of these revisions, oldest first. */
+  /** Visits the puts and deletes in these revisions, oldest first. */
   changes(range: KeyRange, visit: VisitRow): Promise<void>;
   /**
-   * Works like `changes`, but first visits rows at or before the revision `after`. If a key in `keys` existed at that revision, these
-   * earlier rows include at least the write that gave the key its value at that revision.
+   * Works like `changes`, but first visits changes at or before the revision `after`. For each key in `keys` that existed at that revision,
+   * these earlier changes include at least the put that gave the key the value that it had then.
    */
   lives(range: KeyRange, keys: ReadonlySet<string>, visit: VisitRow): Promise<void>;
 }
@@ -111,15 +114,15 @@ export interface Deletion {
   lastRevision: Revision;
   /** When the deletion began. */
   time: RevisionTime | undefined;
-  /** The key or object that was removed first. It may be outside of the target, such as the namespace of a selected Secret. */
+  /** The key or object that was removed first. It may be outside the selection, such as the namespace of a selected Secret. */
   firstKey: string;
-  /** The removed keys of the target. */
+  /** The selected keys that this deletion removed. */
   members: DeletedKey[];
   /** Objects outside of the selection that were deleted because one of `members` owned them. */
   dependents: DeletedKey[];
   /**
-   * Encrypted objects that may also have been deleted as dependents (see `hiddenDependents`). The field is set only for the newest
-   * deletion.
+   * Encrypted objects that may have been deleted because a selected object owned them (see `hiddenDependents`). The field is set only for
+   * the newest deletion.
    */
   hiddenDependents?: DeletedKey[];
   /** True if no times were recorded, so that the keys of this deletion were grouped by their revisions alone. */

@@ -80,8 +80,8 @@ export async function findDeletions(
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
-    // The deletion may have begun in the preceding range of revisions (segment), so read that segment too. Skip it if the search has
-    // already found a separate, earlier deletion.
+    // The deletion may have begun in the preceding range of revisions (segment), so read that segment too. This is not needed if the search
+    // has already found a separate, earlier deletion.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
     if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
@@ -90,8 +90,8 @@ export async function findDeletions(
 }
 
 /**
- * Adds a removal. A removal that spans two history segments is found twice and merged here: the older segment has its beginning, and the
- * newer segment has its end.
+ * Adds the removal of a key to `removals`. A removal may begin in one range of revisions (segment) and end in the next, for example because
+ * of finalizers. It is then found twice, and the two entries are merged here.
  */
 function mergeRemoval(removals: Map<string, Removal>, removal: Removal): void {
   const life = `${removal.created || -removal.began} ${removal.key}`;

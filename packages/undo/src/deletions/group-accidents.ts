@@ -5,16 +5,14 @@ import { isCleanedUp } from './read-removals.ts';
 import { isReleaseRecord } from './removal-causes.ts';
 import { closeMs } from './revision-times.ts';
 
-/**
- * An accident is a series of deletions that are undone together. It continues while the pause between two deletions is within this limit.
- */
+/** The longest pause between two deletions of the same accident. An accident is a series of deletions that are undone together. */
 export const ACCIDENT_GAP_MS = 10_000;
 /**
  * Maximum duration of an accident (a series of deletions that are undone together). Without this limit, continuous deletions in a cluster
  * could form one accident that lasts all day.
  */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
-/** The maximum time between two deletions for them to be attributed to the same work queue. */
+/** Two deletions are attributed to the same work queue only if they are at most this far apart in time. */
 const QUEUE_GAP_MS = 60_000;
 
 /** The deletions that make up one accident, oldest first. */
@@ -47,7 +45,10 @@ export function accidentAround(part: ListedDeletion, deletions: readonly ListedD
   return [first, ...rest];
 }
 
-/** Returns the registry prefix of the deleted objects, such as `/registry`, or '' for plain keys. No accident spans two prefixes. */
+/**
+ * Returns the key prefix of the deleted Kubernetes objects, such as `/registry`, or '' for plain keys. Deletions under different prefixes
+ * are never grouped together.
+ */
 export function scopeOfDeletion({ removals }: ListedDeletion): string {
   const { registry = '' } = removals[0]!;
   return OPENSHIFT_PREFIXES.includes(registry) ? OPENSHIFT_PREFIXES[0]! : registry;
@@ -79,7 +80,7 @@ function isWithinReach(one: ListedDeletion, other: ListedDeletion): boolean {
 }
 
 /**
- * Links the deliberate deletions that follow each other within `ACCIDENT_GAP_MS`.
+ * Groups deliberate deletions into series, in which each deletion follows the previous one within `ACCIDENT_GAP_MS`.
  * @param named A deletion that the user selected by its ID. It is included even if it looks like routine cleanup.
  */
 function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion): ListedDeletion[][] {
@@ -101,8 +102,8 @@ function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion):
 }
 
 /**
- * Returns whether a deletion is routine cleanup. Controllers remove what they own, and Helm prunes its records, at any time. Undoing an
- * accident must not restore those objects.
+ * Returns whether a deletion is routine cleanup: a controller removed objects that it owns, or Helm pruned old release records. Such
+ * cleanup can coincide with an accidental deletion, and must not be undone with it.
  */
 function isHousekeeping({ removals }: ListedDeletion): boolean {
   const isTidied = (root: Removal): boolean => {
@@ -115,8 +116,8 @@ function isHousekeeping({ removals }: ListedDeletion): boolean {
 }
 
 /**
- * Returns the deletions made by programs that keep creating and deleting non-Kubernetes keys, such as tasks and locks. The sign of this
- * activity is three consecutive deletions, where each deletion removes keys that were created after the deletion before it.
+ * Returns the deletions made by programs that keep creating and deleting non-Kubernetes keys, such as tasks and locks. Such a program is
+ * recognised by three consecutive deletions, each of which removes keys that were created after the previous deletion.
  */
 function consumedFromQueues(deletions: readonly ListedDeletion[]): Set<ListedDeletion> {
   const consumed = new Set<ListedDeletion>();

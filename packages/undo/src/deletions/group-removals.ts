@@ -2,7 +2,10 @@ import type { Revision } from '@etcd-ops/core';
 import type { DeletedKey, Deletion, Removal, RevisionTime } from './deletion-types.ts';
 import { DELETION_GAP_MS } from './revision-times.ts';
 
-/** If no times are recorded, two batches of removals can belong to one deletion only if they are at most this many revisions apart. */
+/**
+ * If the revisions have no recorded times, two batches of removed keys can belong to one deletion only if they are at most this many
+ * revisions apart.
+ */
 const UNTIMED_GAP_REVISIONS = 100;
 
 /**
@@ -24,7 +27,7 @@ export interface DeletionBatch {
 
 export type TimeOf = (revision: Revision) => Promise<RevisionTime | undefined>;
 
-/** Groups removals into batches, newest first. */
+/** Groups removed keys into batches by the revision at which their root cause began, newest first. */
 export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBatch[] {
   const batches: DeletionBatch[] = [];
   // Sort the removals instead of grouping them in a map. A map of arrays would need several times the memory, because most batches have
@@ -38,8 +41,8 @@ export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBa
 }
 
 /**
- * Returns the lease whose expiry could have caused a batch of removals. An expiry appears as one batch, because etcd removes all keys of a
- * lease in one transaction.
+ * Returns the lease whose expiry could have removed this batch of keys. An expiry always appears as a single batch, because etcd removes
+ * all keys of a lease in one transaction.
  */
 export function endedLease({ removals }: DeletionBatch): bigint | undefined {
   const { lease } = removals[0]!.root;
@@ -54,7 +57,7 @@ export function endedLease({ removals }: DeletionBatch): bigint | undefined {
  */
 export class DeletionBuilder {
   readonly #timeOf: TimeOf;
-  /** Newest first. */
+  /** The batches of removed keys in this deletion, newest first. */
   readonly #batches: DeletionBatch[] = [];
   readonly #keys = new Set<string>();
   #lastCreated = 0;
@@ -153,8 +156,8 @@ export class DeletionBuilder {
   }
 
   /**
-   * Guesses whether one command caused two batches of removals, if no times are recorded. The answer is yes if each batch has one root
-   * cause, their revisions are close, and the keys were not changed in between.
+   * Guesses whether one command removed two batches of keys, if their revisions have no recorded times. The answer is yes if each batch has
+   * a single root cause, their revisions are close, and the keys were not changed in between.
    */
   #guess(earlier: DeletionBatch): boolean {
     this.#isGuessed = true;

@@ -4,10 +4,10 @@ import type { HistoryRow, Removal } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';
 
 /**
- * The number of bytes by which a CRD grows when its deletion begins. For an encrypted CRD, this growth identifies that write. The write
- * adds a timestamp, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The controller's next write replaces that
- * condition with one that is 44 bytes shorter, and may add 62 bytes to managedFields. The ranges allow for AES block padding. Source:
- * k8s.io/apiextensions-apiserver, pkg/registry/customresourcedefinition/etcd.go.
+ * The number of bytes by which a CRD grows when its deletion begins. If the CRD is encrypted, this growth is used to recognise the write
+ * that began the deletion. That write adds a timestamp, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The
+ * controller's next write replaces that condition with one that is 44 bytes shorter, and may add 62 bytes to managedFields. The ranges
+ * allow for AES block padding. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresourcedefinition/etcd.go.
  */
 export const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
 export const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
@@ -24,7 +24,7 @@ const FOLDER = `/${DEFINITIONS_PATH}/`;
  * deletionTimestamp, so its last version is used.
  */
 export class HiddenDefinitions {
-  /** The size of each CRD's value by key and revision, from all segments that were read. */
+  /** The size of each CRD's value, by key and revision, for all revisions that have been read so far. */
   readonly #sizes = new Map<string, Map<Revision, number>>();
 
   note({ key, revision, isTombstone, put }: HistoryRow): void {

@@ -54,9 +54,10 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
 }
 
 /**
- * Finds the last version of a Helm release record before Helm set the status `uninstalling`. The function goes backwards from the deletion
- * until it finds a pause between writes. It assumes that the writes after the pause have that status, and returns the write just before the
- * pause. That write is not used if Helm may have been waiting for a hook during the pause.
+ * Finds the last version of an encrypted Helm release record before Helm set the status `uninstalling`. The function goes backwards through
+ * the record's writes, starting at its deletion, until it finds a pause between two writes. It assumes that the writes after the pause
+ * belong to the uninstall, and returns the write just before the pause. That write is not used if Helm may have been waiting for a hook
+ * during the pause.
  */
 async function findUnmarkedRevision(
   record: SavedObject,

@@ -32,7 +32,7 @@ export class KnownRegistries {
     return this.#last.registry;
   }
 
-  /** Learns a prefix from a key. @param key A key whose value is a Kubernetes object. */
+  /** Records the API server's key prefix that a key begins with. @param key A key whose value is a Kubernetes object. */
   learn(key: string): void {
     const prefix = this.of(key) ?? prefixesOf(key).find((one) => locateObject(key, one)?.kind !== undefined);
     if (prefix !== undefined && this.#learned.size < LEARNED_MAX) this.#learned.add(prefix);

@@ -17,8 +17,8 @@ import { isStoredNamespace } from '@etcd-ops/kubernetes/objects';
 import type { KubernetesState } from './replay-objects.ts';
 
 /**
- * The number of bytes that are read from the start of a database to detect Kubernetes objects. That is enough, because Kubernetes creates
- * its namespaces and roles first and seldom changes them, so they are among the oldest rows.
+ * The number of bytes that are read from the start of a database to detect Kubernetes objects. That is enough, because the database is
+ * sorted by revision. Kubernetes creates its namespaces and roles first and seldom changes them, so they are near the start.
  */
 const PROBED_BYTES = 2 * 1024 ** 2;
 /** The download limit for inspecting Kubernetes objects while a restore is planned. It applies to the full snapshot and to the deltas. */
@@ -29,8 +29,8 @@ const VALUE_HEAD_BYTES = 48;
 
 interface StateOptions {
   /**
-   * Whether to collect how objects are encrypted, which requires inspecting every row. Without it, the `forms` of the result are
-   * incomplete.
+   * Whether to collect the encryption provider and key name of each object, which requires reading every stored value. If false, the
+   * result's `forms` field is incomplete.
    */
   withForms: boolean;
   signal?: AbortSignal | undefined;

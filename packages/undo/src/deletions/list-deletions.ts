@@ -10,7 +10,7 @@ import type { SummaryRemoval } from './summary-removals.ts';
 export interface ListedDeletion extends Deletion {
   id: string;
   timeline: number;
-  /** All removals of this deletion, oldest first. */
+  /** The keys that this deletion removed, oldest removal first. */
   removals: SummaryRemoval[];
   /** The namespace or top-level key folder in which the deletion happened. Only removals in the same area are grouped into one deletion. */
   area: string;
@@ -21,8 +21,8 @@ export interface ListedDeletion extends Deletion {
 }
 
 /**
- * The time spent waiting for finalizers counts towards the duration of a deletion, up to this limit. The wait is counted because a script
- * does not run its next command until the finalizers have finished.
+ * The time spent waiting for finalizers counts as part of a deletion, up to this limit. A script runs its next command only after the
+ * finalizers have finished, so the wait must not be mistaken for a pause between two deletions.
  */
 export const FINALIZING_MS = 120_000;
 
@@ -117,7 +117,10 @@ export function revisionOfId(id: string): Revision | undefined {
   return /^[1-9]\d{0,14}-[0-9a-f]{4}$/.test(id) ? Number.parseInt(id, 10) : undefined;
 }
 
-/** Finds a deletion by its id. An alarm may have reported a later part of the deletion under a separate id, so that id is accepted too. */
+/**
+ * Finds a deletion by its id. An alarm may have reported only the later keys of the deletion, under a different id. That id is accepted
+ * too.
+ */
 export function deletionWithId(
   deletions: readonly ListedDeletion[],
   id: string,

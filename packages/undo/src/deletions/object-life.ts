@@ -36,8 +36,8 @@ const FINISHED_PHASES = ['Succeeded', 'Failed'];
 const OF_DISPOSABLE = [AUTOMANAGED, ...FINISHED_PHASES].map((text) => Buffer.from(text));
 
 /**
- * Reads the `ObjectLife` of a stored value, or returns undefined if the value is encrypted or unreadable. The whole object is decoded only
- * if it may be disposable or part of a Helm release.
+ * Reads the deletion-related metadata (`ObjectLife`) of a stored value. Returns undefined if the value is encrypted or unreadable. The
+ * whole object is decoded only if `isDisposable` may apply to it, or if it may be part of a Helm release.
  */
 export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
   const bytes = withoutCompression(value);

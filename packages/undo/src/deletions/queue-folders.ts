@@ -18,7 +18,7 @@ interface Folder {
 
 /**
  * Recognises work queues: folders (a key up to its last slash) in which keys are created as fast as they are deleted. Such deletions are
- * routine and raise no alarm. It runs for every row, so it hashes bytes and allocates no strings.
+ * routine and raise no alarm. This class is called for every change, so for speed it hashes the bytes of keys and allocates no strings.
  */
 export class QueueFolders {
   readonly #hash = new KeyHash();

@@ -25,7 +25,7 @@ import { ChangeScanner } from './change-scanner.ts';
 import type { ChangeSummary } from './change-summary.ts';
 import { readSummary } from './stored-summaries.ts';
 
-/** Maximum number of events to read, which take about 400 MB of memory. */
+/** The maximum number of tombstones and related writes (events) to read. This many take about 400 MB of memory. */
 const EVENTS_MAX = 1_000_000;
 
 /** The revisions from `first` to `last`. */
@@ -78,7 +78,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
   const read = (entry: SummaryEntry, ahead: AbortSignal) =>
     orError(() => readSummary(store, entry, { identities, signal: ahead }));
-  // Handle the empty summaries separately. They need no download, and would otherwise occupy a slot among the parallel requests.
+  // Leave the empty summaries out of the parallel downloads. They need no download, and would only occupy one of the limited slots.
   const { empty = [], stored = [] } = Object.groupBy(entries, ({ isEmpty }) => (isEmpty ? 'empty' : 'stored'));
   for await (const found of prefetch([...stored, ...empty], read, { bytesOf: ({ bytes }) => bytes, signal })) {
     if (!isEtcdOpsError(found)) add(found);

@@ -23,14 +23,14 @@ const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachm
 
 interface ReadOptions {
   /**
-   * The keys of objects whose deletion may have caused removals that the search has already found at later revisions. These keys are
-   * tracked even if no selected key is deleted in the revisions that are being read.
+   * The search reads backwards, and has already found removals at later revisions. These are the keys of objects whose deletion may have
+   * caused those removals. They are tracked even if no selected key is deleted in the revisions that are being read.
    */
   causes: ReadonlySet<string>;
   /**
    * Callbacks for the puts and deletions in the searched key range. `onChange` receives the changes within the segment (the range of
-   * revisions being read). `onLife` is called only if a second pass reads the history of the deleted keys, and also receives changes from
-   * before the segment.
+   * revisions being read). `onLife` is called only in the optional second pass, which reads each deleted key's history since its creation.
+   * It therefore also receives changes from before the segment.
    */
   onChange?: VisitRow | undefined;
   onLife?: VisitRow | undefined;
@@ -171,8 +171,8 @@ export class Lives {
   readonly #lives = new Map<string, Life>();
   readonly #removals: Removal[] = [];
   /**
-   * For each namespace, the revision of the Namespace object's latest write (`last`), and of its last write before its default service
-   * account was deleted (`beforeEmptied`).
+   * Two revisions for each Namespace object. `last` is its latest write. `beforeEmptied` is its last write before the namespace's default
+   * service account was deleted.
    */
   readonly #namespaceWrites = new Map<string, { last: Revision; beforeEmptied?: Revision }>();
 
@@ -228,7 +228,7 @@ export class Lives {
     return this.#removals.at(-1)!;
   }
 
-  /** Returns all removals once the rows are read, including objects that are still waiting for finalizers. */
+  /** Returns all removals, including those of objects that still wait for finalizers. Call it after all changes have been added. */
   removals(): Removal[] {
     for (const [key, life] of this.#lives) if (life.marked !== undefined) this.#end(key, life, undefined);
     return this.#removals;

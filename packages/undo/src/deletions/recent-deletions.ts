@@ -27,7 +27,9 @@ import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 
 /** How much history before the requested time is also read, because a deletion may have begun earlier. */
 const LOOK_BACK_MS = 15 * 60_000;
-/** How much history after the start of a deletion is read at first. The period is doubled for as long as the deletion continues. */
+/**
+ * How far past the start of a deletion the history is read in the first attempt. The period is doubled until the deletion's end is found.
+ */
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
@@ -38,12 +40,14 @@ export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | '
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, in addition to those detected in the data. */
   registryPrefixes?: readonly string[] | undefined;
-  /** Includes routine removals, such as expired leases. Summaries omit them, so all deltas are read. */
+  /**
+   * Also lists routine removals, such as expired leases. The stored indexes of deletions (summaries) omit them, so all deltas must be read.
+   */
   withRoutine?: boolean | undefined;
 }
 
 export interface RecentDeletions {
-  /** Newest first. */
+  /** The deletions, newest first. */
   deletions: ListedDeletion[];
   /** The key prefixes of the API servers that were detected in the data. */
   registries: string[];
@@ -51,7 +55,7 @@ export interface RecentDeletions {
   deltaBytes: number;
 }
 
-/** A deletion, with what happened around it. */
+/** A deletion, together with the other deletions at about the same time. */
 export interface LocatedDeletion {
   deletion: ListedDeletion;
   timeline: number;
@@ -150,8 +154,9 @@ async function findAround(
     ),
   ];
   const seenMs = Math.min(...observedTimes);
-  // If the deltas before this revision have been deleted, start at the revision itself. This happens when the earlier state survives only
-  // because it is pinned (protected from retention). The deletion is then known only from its summary, the stored index of deleted keys.
+  // If garbage collection has deleted the deltas before this revision, start at the revision itself. This happens when the state before the
+  // deletion is kept only because it is pinned (protected from retention). The deletion is then known only from its summary, the stored
+  // index of deleted keys.
   const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
@@ -200,8 +205,8 @@ async function readDeletions(
     ({ isRoutine }) => !isRoutine,
   );
   if (all === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
-  // Treat every removal that the summaries omit as routine. The summaries are more reliable than the deltas, because they include the
-  // leases and owners that were read from the running cluster.
+  // Treat a removal as routine if it is in the deltas but not in the summaries (the stored indexes of deletions). The summaries show more
+  // reliably what is routine, because they were built with the leases and owners from the running cluster.
   const known = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
   const rest = removalsOf(all.summaries, registries, restores).filter(
     (one) => !removalIds(one).some((name) => known.has(name)),
@@ -253,8 +258,8 @@ function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] 
 }
 
 /**
- * Works like `firstAfter` for a cluster that has several timelines (histories separated by restores). It searches the newest timeline that
- * had begun by `timeMs`.
+ * Returns the first revision that may have been captured at or after `timeMs`, for a cluster with several timelines (histories separated by
+ * restores). It searches the newest timeline that had begun by that time.
  */
 function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
   const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);

@@ -3,7 +3,7 @@ import { hasDeletionTimestamp, isStoredNamespace, NAMESPACE_KEY } from '@etcd-op
 import { encryptionOf, PLAIN } from '../undelete/cluster-evidence.ts';
 import { visitRows } from './stored-segments.ts';
 
-/** What a restore must know about the objects of Kubernetes at a revision. */
+/** The facts about a cluster's Kubernetes objects at one revision that are needed for the warnings of a restore. */
 export interface KubernetesState {
   /** The names of the namespaces that have a deletionTimestamp, by their keys. */
   terminating: Map<string, string>;
@@ -18,7 +18,7 @@ export interface KubernetesState {
 
 const SECRET_KEY = /^\/[^/]+\/secrets\/[^/]+\/[^/]+$/;
 
-/** Applies the MVCC rows up to revision `to` to a state. */
+/** Updates a `KubernetesState` with the puts and deletes up to the revision `to`. */
 export async function replayObjects(
   state: KubernetesState,
   rows: AsyncIterable<RowBlock> | Iterable<RowBlock>,

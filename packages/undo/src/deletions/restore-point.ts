@@ -14,7 +14,10 @@ import type {
 import { findDeletions, type FindOptions } from './find-deletions.ts';
 import { noDeletion } from './no-deletion.ts';
 
-/** Finds the last revision before the newest deletion of a key, prefix, namespace or objects. `findBeforeDelete` loads it on demand. */
+/**
+ * Finds the last revision before the newest deletion of a key, prefix, namespace or objects. `findBeforeDelete` imports this module only
+ * when it is needed.
+ */
 export async function findRestorePoint(
   store: ObjectStore,
   inventory: Inventory,
@@ -105,7 +108,7 @@ class KeyCounts {
   readonly #revisions: Revision[] = [];
   readonly #counts: number[] = [];
 
-  /** Revisions must ascend. */
+  /** Adds one put or delete. The changes must be added in revision order. */
   add({ key, revision, isTombstone }: HistoryRow): void {
     this.#hash.update(Buffer.from(key, 'latin1'), 0, key.length);
     const slot = this.#states.find(this.#hash);

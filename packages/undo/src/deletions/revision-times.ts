@@ -13,8 +13,8 @@ import {
 import type { RevisionTime } from './deletion-types.ts';
 
 /**
- * Removals that follow each other within this time count as one deletion. A script or tool is faster than this, and a user at a prompt is
- * slower.
+ * Keys that are removed within this time of each other belong to one deletion. A script or tool deletes keys faster than this, and a user
+ * who types separate commands is slower.
  */
 export const DELETION_GAP_MS = 2_500;
 /** If this many revisions are received together after a pause, the watch is assumed to have been catching up. */

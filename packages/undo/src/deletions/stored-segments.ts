@@ -36,7 +36,8 @@ export interface SegmentPlan {
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
-  // A chain is a full snapshot with the deltas that follow it without a gap. It can restore the revisions `from` to `to`.
+  // `from` and `to` are the range of revisions that each backup chain can restore. A chain is a full snapshot with the deltas that follow
+  // it without a gap.
   const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
   const plans: SegmentPlan[] = [];
   for (let top = endBelow(Infinity); top > 1;) {
@@ -66,8 +67,9 @@ export interface SegmentReader {
 }
 
 /**
- * Returns the segments of a history, which read their rows from a full snapshot and its deltas. Whenever a search has read n segments, the
- * next n are prefetched. So a search downloads at most twice what it needs, and hundreds of short segments take few round trips.
+ * Returns the revision ranges (segments) of a history, each of which reads its changes from a full snapshot and its deltas. Whenever a
+ * search has read n segments, the next n are prefetched. A search therefore downloads at most twice what it needs, and needs only a few
+ * round trips for hundreds of short segments.
  */
 export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentReader): HistorySegment[] {
   const fetched = new Set<SegmentPlan>();

@@ -63,14 +63,17 @@ function byRevision(left: KeyEvent, right: KeyEvent): number {
 }
 
 /**
- * Returns whether a write sets its object's deletionTimestamp. In an encrypted namespace object, the timestamp cannot be read, and is
- * inferred from later changes. Two summaries (stored indexes of deletions) may therefore give different answers for the same write.
+ * Returns whether a write sets its object's deletionTimestamp. In an encrypted Namespace, the timestamp cannot be read, and is inferred
+ * from later changes. The same write may therefore be recorded differently in two summaries (stored indexes of deletions).
  */
 function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;
 }
 
-/** Follows each key from write to tombstone. `cancelled` has the claims and volumes whose deletionTimestamp was removed again. */
+/**
+ * Tracks each key from its writes to its tombstone. `cancelled` has the PersistentVolumeClaims and PersistentVolumes whose
+ * deletionTimestamp was removed again.
+ */
 function followLives(
   events: readonly KeyEvent[],
   registryPrefixes: readonly string[],

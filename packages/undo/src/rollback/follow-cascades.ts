@@ -20,7 +20,7 @@ const GUARDED_PATHS = [CLAIMS_PATH, 'persistentvolumes', 'namespaces', DEFINITIO
 
 /** An object that Kubernetes would delete as a result of the rollback's deletions, and whose deletion the user must confirm. */
 export interface Cascade extends Removal {
-  /** The keys of the removals that cause this one, as `nameOfKey` gives them. */
+  /** The keys whose deletion by the rollback causes this deletion, in the format of `nameOfKey`. */
   causes: ReadonlySet<string>;
 }
 
@@ -40,8 +40,8 @@ export function containersOf(location: ObjectLocation, registryPrefixes: readonl
 /**
  * Finds the PersistentVolumeClaims, PersistentVolumes, namespaces and CRDs that Kubernetes would delete as a result of a rollback's
  * `removals`. The user must confirm these cascading deletions. For example, deleting a custom resource deletes its StatefulSet, and then
- * the StatefulSet's claims. The search starts at objects of those four kinds and follows their owner references, so it reads no unrelated
- * objects.
+ * the StatefulSet's claims. To avoid reading unrelated objects, the search starts at the objects of those four kinds, and follows their
+ * owner references upwards.
  */
 export async function followCascades(removals: readonly Removal[], scope: Scope): Promise<Cascade[]> {
   const { store, registryPrefixes, encryption } = scope;
@@ -89,8 +89,8 @@ class CauseSearch {
   }
 
   /**
-   * Returns the keys of the removals that cascade to an object. The garbage collector deletes an object only when none of its owners is
-   * left.
+   * Returns the keys whose deletion by the rollback would make Kubernetes delete this object too. Kubernetes' garbage collector deletes an
+   * object only when none of its owners is left.
    * @param path The keys visited so far. They are used to detect owners that form a cycle.
    */
   async causesAbove(name: string, today: LiveKey, path: ReadonlySet<string>): Promise<string[]> {

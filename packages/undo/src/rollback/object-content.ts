@@ -12,8 +12,8 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 
 /**
- * Returns the part of an object that a rollback reverts: the fields that users write. Finalizers are left to their controllers, because
- * they represent resources that currently exist outside of etcd.
+ * Returns the part of an object that a rollback reverts: the fields that users write. Finalizers are not reverted, because controllers use
+ * them to track resources that currently exist outside of etcd.
  */
 export function contentOf(object: JsonObject, withStatus = false): JsonObject {
   const content = cleanManifest(object);

@@ -21,7 +21,7 @@ const GUARDS: Readonly<Record<string, Guarded | undefined>> = {
 /** The namespaces that the API server refuses to delete. Source: k8s.io/apiserver, admission/plugin/namespace/lifecycle/admission.go. */
 const IMMORTAL_NAMESPACES = new Set(['default', 'kube-system', 'kube-public']);
 
-/** Returns the confirmation that deleting this kind of object needs, if any. */
+/** Returns which extra confirmation, if any, the user must give before a rollback deletes this kind of object. */
 export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
   return GUARDS[kind];
 }
@@ -38,8 +38,8 @@ export interface RemovalOptions extends UndeleteOptions {
 }
 
 /**
- * Sorts the objects that were created after the rollback's target revision. Each object is either deleted by the rollback, or left
- * unchanged and listed in `leftOut` with a reason.
+ * Decides what happens to each object that was created after the rollback's target revision. The object is either deleted by the rollback,
+ * or left unchanged and listed in `leftOut` with a reason.
  */
 export function judgeNewObjects(
   objects: readonly NewObject[],
@@ -71,8 +71,8 @@ export function judgeNewObjects(
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
-  // This version of etcd-ops may not know the value's kind or compression. In that case, the value may still be a Kubernetes object with
-  // finalizers. A value that is unreadable for any other reason is not a Kubernetes object.
+  // A value may be unreadable because this version of etcd-ops does not know its kind or compression. Such a value may still be a
+  // Kubernetes object with finalizers. A value that is unreadable for any other reason is not a Kubernetes object.
   if (stored.form === 'unreadable') {
     return stored.apiVersion === undefined && stored.frameProblem === undefined ? undefined : 'api-version';
   }

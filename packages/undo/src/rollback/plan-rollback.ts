@@ -78,7 +78,8 @@ class RollbackPlanner {
       if (one.location === undefined) this.#planNewKey(one.key, today);
       else newObjects.push({ ...one, today });
     }
-    // Sorting puts adjacent keys into one transaction, so that readers of a small prefix see it change atomically.
+    // Sort the writes by key, so that keys with a common prefix share a transaction. Clients that read a small prefix then see it change
+    // atomically.
     this.#plan.steps.sort((left, right) => Buffer.compare(left.key, right.key));
     if (oldObjects.length + newObjects.length > 0) await this.#planObjects(oldObjects, newObjects);
     return this.#plan;
@@ -186,8 +187,8 @@ class RollbackPlanner {
   }
 
   /**
-   * Finds the claims that Kubernetes would delete because the rollback scales down a StatefulSet. If claims must be kept, the StatefulSet
-   * is not reverted.
+   * Finds the PersistentVolumeClaims that Kubernetes would delete because the rollback scales down a StatefulSet. If the request says to
+   * keep claims, that StatefulSet is not reverted.
    */
   async #guardScaling(wanted: readonly RollbackStep[]): Promise<{ writes: RollbackStep[]; scaledAway: Removal[] }> {
     const { store, options } = this.#input;
@@ -255,7 +256,7 @@ class RollbackPlanner {
   }
 }
 
-/** Returns the step that removes a key. */
+/** Returns the rollback step that deletes a key. */
 function stepOf(key: Buffer, today: LiveKey | undefined): RollbackStep {
   return {
     action: 'delete',

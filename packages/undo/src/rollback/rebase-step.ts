@@ -9,7 +9,7 @@ import type { RollbackStep } from './rollback-types.ts';
 /**
  * Adapts a planned write of a rollback when the object has changed since planning. `step.today` is the object at planning time, and `today`
  * is the current object. If only the status or the finalizers changed, the returned write keeps those changes. This case is common, because
- * controllers update an object's status many times a second while a release is failing.
+ * controllers update an object's status many times a second while a rollout is failing.
  * @returns `done` if the object is to be deleted and is already terminating. Returns undefined if any other field has changed, in which
  * case the rollback leaves the object unchanged.
  */
@@ -46,7 +46,9 @@ export function rebaseStep(
   };
 }
 
-/** Compares the whole specs, because `hasSameContent` ignores what Kubernetes assigns, such as the node of a pod. */
+/**
+ * Compares the complete specs of two objects. Unlike `hasSameContent`, this includes values that Kubernetes assigns, such as a pod's node.
+ */
 function hasSameSpec(left: { spec?: unknown }, right: { spec?: unknown }): boolean {
   return isDeepStrictEqual(left.spec, right.spec);
 }

@@ -18,7 +18,7 @@ export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
   withStatus?: boolean;
 }
 
-/** A key that a rollback deletes, directly or through a cascade. */
+/** A key that a rollback deletes, either directly or by deleting its owner, namespace or CRD. */
 export interface Removal {
   key: Buffer;
   object: ObjectLocation | undefined;

@@ -32,8 +32,8 @@ export function chooseSealing(
   const form = encryptionOf(saved.value);
   // `unchanged` lists the encryption keys (by provider and name) that are known to hold the same secret as when the backup was taken.
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
-  // `--accept encryption-key` without a key name applies only if the cluster has no objects of this kind. If the cluster has objects of
-  // this kind and none of them uses the backup's encryption key, that key was probably rotated out.
+  // `--accept encryption-key` without a key name applies only if the cluster has no objects of this kind. If such objects exist and none of
+  // them is encrypted with the same key as the backed-up object, that key has probably been retired.
   const isAccepted =
     accept.some((risk) => risk.startsWith(NAMED_KEY) && hasKeyName(saved.value, risk.slice(NAMED_KEY.length))) ||
     (accept.includes('encryption-key') && formsOfKind === undefined);
@@ -42,8 +42,8 @@ export function chooseSealing(
 }
 
 /**
- * Chooses the encryption key for a restored object. This function prefers the key that encrypts the cluster's existing objects. The first
- * key in the EncryptionConfiguration is less reliable, because the user may have passed an old configuration file to decrypt the backup.
+ * Chooses the encryption key for a restored object. The key that encrypts the cluster's existing objects is preferred over the first key in
+ * the EncryptionConfiguration. That file may be outdated, because the user may have passed an old version of it to decrypt the backup.
  */
 function configuredSealing(
   saved: SavedObject,
@@ -66,7 +66,7 @@ function configuredSealing(
   return unprovenSealing(saved, encryption);
 }
 
-/** Chooses the encryption if no existing object shows which encryption key the API server has. */
+/** Chooses how to encrypt a restored object if no existing object shows which encryption key the API server has. */
 function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Sealing | undefined {
   const writer = encryption.writerOf(saved.location);
   if (writer === 'kms') return undefined;

@@ -8,7 +8,7 @@ function volumeNameOf({ stored }: SavedObject): string {
   return 'object' in stored ? textIn(fieldAt(stored.object, 'spec', 'volumeName')) : '';
 }
 
-/** Returns the key of the PersistentVolume of a bound claim. */
+/** Returns the etcd key of the PersistentVolume to which a PersistentVolumeClaim is bound. */
 export function volumeKeyOf(claim: SavedObject): string | undefined {
   const { kind, kindPrefix } = claim.location;
   const name = kind === 'PersistentVolumeClaim' ? volumeNameOf(claim) : '';
@@ -36,7 +36,7 @@ export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning
 }
 
 /**
- * Predicts what Kubernetes does with a restored claim and its volume. It follows syncBoundClaim and syncVolume in
+ * Predicts what Kubernetes does with a restored PersistentVolumeClaim and its volume. The logic follows syncBoundClaim and syncVolume in
  * kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go.
  */
 function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimData {

@@ -7,7 +7,10 @@ export interface ClusterEvidence {
   ownerUids: ReadonlySet<string>;
   /** Maps a kind's key prefix to how its live objects are encrypted. A kind without objects has no entry. */
   formsByKind: ReadonlyMap<string, LiveForms>;
-  /** If a kind has no objects in the cluster, another kind under the same encryption rule is inspected. This map holds the results. */
+  /**
+   * For each kind that has no objects in the cluster, this says how the objects of another kind under the same encryption rule are
+   * encrypted.
+   */
   standInsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` for which the API server has an APIService. */
   servedVersions: ReadonlySet<string>;
@@ -15,7 +18,10 @@ export interface ClusterEvidence {
   extensionGroups: ReadonlySet<string>;
   /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
-  /** True if some Service has unknown addresses, because it is encrypted and was written after the revision being restored. */
+  /**
+   * True if the IP addresses and ports of some Service are unknown, because it is encrypted and has changed since the revision being
+   * restored.
+   */
   hasHiddenAddresses: boolean;
 }
 
@@ -37,8 +43,8 @@ export interface LiveForms {
    */
   encryptions: ReadonlyMap<string, number>;
   /**
-   * The encryption keys, as {@link encryptionOf} names them, whose secret is known to be unchanged since the backup. A matching key name is
-   * not enough, because the secret may have been replaced.
+   * The names (from {@link encryptionOf}) of the encryption keys that are known to be the same as when the backup was taken. An equal name
+   * alone does not show that, because a key may have been replaced by a new key with the same name.
    */
   unchanged: ReadonlySet<string>;
   /**

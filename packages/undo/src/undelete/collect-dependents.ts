@@ -10,8 +10,8 @@ interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'
 }
 
 /**
- * Returns the direct and indirect dependents of `owners` in the backed-up state, each as a range of one key. The garbage collector removes
- * an object when all of its owners are gone. An owner is cluster-scoped, or in its dependents' namespace. Source:
+ * Returns the direct and indirect dependents of `owners` in the backup, each as a range of one key. Kubernetes' garbage collector removes
+ * an object when all of its owners are gone. An owner must be cluster-scoped, or in the same namespace as its dependents. Source:
  * https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
  */
 export async function findDependentRanges(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {

@@ -6,7 +6,7 @@ import type { PlanShare } from './plan-memory.ts';
 import { decodeKey, plainValue, type DecodedKey, type KeyRole } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 
-/** Limit for the selected keys and values, which are all held in memory. */
+/** The maximum total size of the selected keys and values, which are all held in memory. */
 const PAST_BYTES_MAX = 1024 ** 3;
 /**
  * Measured values for estimating memory use. Each key adds a fixed number of bytes, and a decoded object takes a multiple of its stored
@@ -92,7 +92,7 @@ async function beforeDeletion(
 ): Promise<DecodedKey> {
   if (!hasDeletionBegun(saved)) return saved;
   for await (const { put } of moment.versions(saved.key)) {
-    // Stop at a deletion. Any version before it belongs to an earlier object with the same name.
+    // Stop going backwards at a tombstone. Any version before the tombstone belongs to an earlier object with the same name.
     if (put === undefined) break;
     const older = read(put);
     if (!hasDeletionBegun(older)) return older;

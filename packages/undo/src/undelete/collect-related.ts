@@ -38,9 +38,10 @@ interface Collecting {
 }
 
 /**
- * Yields the backed-up keys that an undelete needs besides the selected objects, each with its role. Namespaces, the resources of a CRD and
- * the claims of workloads get the role `implied`. The cluster-scoped objects of a Helm release get the role `outside`. Keys with either
- * role are restored if they are missing. The volumes of claims get the role `context`, and are only read.
+ * Yields the backed-up keys that an undelete needs besides the selected objects. Each key has a role that says why it is needed:
+ * - `implied`: a namespace, a resource of a selected CRD, or a PersistentVolumeClaim of a workload. It is restored if it is missing.
+ * - `outside`: a cluster-scoped object of a Helm release. It is also restored if it is missing.
+ * - `context`: the PersistentVolume of a claim. It is only read.
  */
 export async function* relatedKeys(
   selected: readonly SavedObject[],
@@ -69,7 +70,7 @@ export async function* relatedKeys(
   }
 }
 
-/** Returns the claims of the selected workloads. Without their claims, the restored workloads would start with empty disks. */
+/** Returns the PersistentVolumeClaims of the selected workloads. Without them, the restored workloads would start with empty disks. */
 function claimsOfWorkloads(selected: readonly SavedObject[]): Set<string> {
   return new Set(
     selected.flatMap(({ location, stored }) =>

@@ -61,8 +61,8 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
     : (current.createRevision ?? 0) > saved.modRevision;
   const overwrites = options.overwrite && saved.role === undefined;
   if (isBeingDeleted(live.stored)) {
-    // Reverting cancels a deletion that is waiting for a finalizer. This does not work for a CRD or a namespace, whose resources are
-    // already being removed.
+    // Writing the old version cancels a deletion that is waiting for a finalizer. This does not work for a CRD or a namespace, because
+    // Kubernetes is already deleting the objects in it.
     const canCancelDeletion = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
     return canCancelDeletion && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
@@ -104,7 +104,7 @@ export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): 
   return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };
 }
 
-/** Returns the field that prevents writing the old content to the recreated object. */
+/** If an object was deleted and created again, returns the field that prevents overwriting the new object with the old content. */
 export function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
   if (BOUND_KINDS.has(kind)) return 'spec';
   if (kind === 'Secret' && old['type'] === TOKEN_SECRET) return 'data.token';

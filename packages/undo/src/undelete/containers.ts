@@ -24,8 +24,8 @@ export interface Place {
 }
 
 /**
- * Tracks the namespaces and CRDs that exist or that an undelete restores, because other objects cannot exist without them. They "contain"
- * those objects, and have nothing to do with the containers of a pod.
+ * Tracks which namespaces and CRDs exist or will be restored by an undelete, because other objects cannot exist without them. The class is
+ * named for the way in which they contain those objects, and has nothing to do with the containers of a pod.
  */
 export class Containers {
   readonly #live: ReadonlyMap<string, LiveKey>;

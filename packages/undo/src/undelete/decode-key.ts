@@ -44,7 +44,7 @@ export type DecodedKey =
   | SavedObject
   | (SavedKey & { location?: undefined; stored?: undefined; role?: KeyRole | undefined });
 
-/** Decodes a saved key if it is that of a Kubernetes object. Other keys are returned unchanged. */
+/** Decodes the value of a backed-up key, if the key belongs to a Kubernetes object. Other keys are returned unchanged. */
 export function decodeKey(
   key: SavedKey,
   registryPrefixes: readonly string[],

@@ -130,8 +130,8 @@ async function readOwners(
     const owner = live.get(key) ?? others.get(key);
     if (owner === undefined) continue;
     const { stored } = openValue(key, owner.value, encryption);
-    // The uid of an encrypted owner cannot be read, so assume that it matches the dependent's owner reference. If the uids differ,
-    // Kubernetes deletes the dependent again, and the check after the undelete reports the dependent as missing.
+    // The uid of an encrypted owner cannot be read, so assume that it matches the dependent's owner reference. If that assumption is wrong,
+    // Kubernetes deletes the restored dependent again, and the undelete's final check reports the dependent as missing.
     if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
     const facts = 'object' in stored ? factsOf(stored.object) : undefined;
     if (facts?.isBeingDeleted === false) uids.add(facts.uid);

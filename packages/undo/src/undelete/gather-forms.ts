@@ -7,7 +7,7 @@ import type { ReadableStore } from './target-store.ts';
 
 export interface Scope {
   store: ReadableStore;
-  /** Registry prefixes, such as `/registry`. */
+  /** The key prefixes under which API servers store objects, such as `/registry`. */
   roots: readonly string[];
   encryption: EncryptionConfig | undefined;
   /** The backed-up state from which objects are restored. */
@@ -41,9 +41,8 @@ export async function gatherForms(
 
 /**
  * For a kind that has no objects in the cluster, finds another kind with the same encryption settings, and returns its key prefix. If an
- * EncryptionConfiguration is available, its rules show which kinds share an encryption key. Otherwise, namespaces and cluster roles are
- * inspected. Objects of these two kinds always exist. In practice, they are encrypted only by a wildcard rule, which covers all other kinds
- * too.
+ * EncryptionConfiguration is available, its rules show which kinds share an encryption key. Otherwise, Namespaces or ClusterRoles are used,
+ * which exist in every cluster. In practice, these two kinds are encrypted only if a wildcard rule encrypts all kinds.
  */
 function standInOf({ location }: SavedObject, { roots, encryption }: Scope): string | undefined {
   const root = rootOf(location, roots);
@@ -109,9 +108,10 @@ function keepHighest<Key>(revisions: Map<Key, number>, key: Key, revision: numbe
 }
 
 /**
- * Returns whether an existing value proves that its encryption key is unchanged since the backup. An equal key name proves nothing, because
- * the secret behind the name may have been replaced. But if a ciphertext from the backup still exists unchanged, its secret must still be
- * configured, or the API server could not list that kind. For KMS v2, an equal key ID is enough, because key IDs are unique.
+ * Returns whether a value in the running cluster proves that its encryption key is unchanged since the backup. An equal key name proves
+ * nothing, because the key may have been replaced by a new key with the same name. But if the running cluster has exactly the same
+ * ciphertext as the backup, the old key must still be configured. Otherwise the API server could not list that kind. For KMS v2, an equal
+ * key ID is enough, because key IDs are unique.
  */
 async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);

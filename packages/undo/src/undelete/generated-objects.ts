@@ -4,13 +4,13 @@ import type { LeftOutReason } from './undelete-types.ts';
 
 /** The resources in which API servers write their heartbeats. */
 const HEARTBEATS = ['masterleases', 'peerserverleases'];
-/** For each kind, the owner kinds whose controllers adopt an ownerless object by its labels or name. */
+/** Maps a kind to the kinds of owner that adopt such an object, by its labels or name, if it has no ownerReferences. */
 const ADOPTERS: Readonly<Record<string, readonly string[] | undefined>> = {
   ReplicaSet: ['Deployment'],
   ControllerRevision: ['StatefulSet', 'DaemonSet'],
   PersistentVolumeClaim: ['StatefulSet'],
 };
-/** For each kind, the owner kinds whose controllers derive the object's name from the owner's name. */
+/** Maps a kind to the kinds of owner that name such objects after themselves, as `<owner>-<suffix>`. */
 const NAMED_AFTER: Readonly<Record<string, readonly string[] | undefined>> = {
   Pod: ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'],
   EndpointSlice: ['Service'],
@@ -91,7 +91,9 @@ export function isPublishedCa({ kind, name }: ObjectLocation): boolean {
   return kind === 'ConfigMap' && name === 'kube-root-ca.crt';
 }
 
-/** True for the kinds that hold the revisions of a workload, which `kubectl rollout undo` and a paused Deployment need. */
+/**
+ * Returns true for the kinds that store a workload's rollout history. `kubectl rollout undo` and a paused Deployment need those objects.
+ */
 export function isHistory({ kind }: ObjectLocation): boolean {
   return kind === 'ReplicaSet' || kind === 'ControllerRevision';
 }

@@ -28,12 +28,12 @@ export interface HeldNamespace {
   /** When its deletion began. */
   since?: string;
   holders: { key: string; finalizers: string[] }[];
-  /** The namespace controller's own message, if `holders` does not explain the delay. */
+  /** The namespace controller's status message. It is set if the objects in `holders` do not explain why the namespace is stuck. */
   message?: string;
 }
 
 interface NamespaceSearch {
-  /** The prefix of the API server. */
+  /** The key prefix under which the API server stores its objects, such as `/registry`. */
   root: string;
   /** The kinds to search for blocking objects if the namespace controller has not yet reported which kinds remain. */
   likelyKinds: readonly StoredKind[];

@@ -4,8 +4,8 @@ import type { SavedObject } from './decode-key.ts';
 import type { AcceptedRisk, LeftOutCause } from './undelete-types.ts';
 
 /**
- * The API versions in which API servers store CRDs and APIServices. Every API server can decode them, although none has served them since
- * 1.22.
+ * The old API versions in which API servers still store CRDs and APIServices in etcd. Every API server can decode these versions, although
+ * Kubernetes has not served them to clients since 1.22.
  */
 const ALWAYS_DECODED = new Set(['apiextensions.k8s.io/v1beta1', 'apiregistration.k8s.io/v1beta1']);
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
@@ -25,8 +25,8 @@ export function firstRisk(saved: SavedObject, circumstances: Circumstances): Lef
   const { accept } = circumstances;
   const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
-    // Report a value that cannot be decompressed as `no-object`. The reason `api-version` would suggest using `--accept`, but writing this
-    // value would make listing its kind fail.
+    // Report a value that cannot be decompressed as `no-object`, and not as `api-version`. For `api-version`, the user would be advised to
+    // write the value anyway with `--accept`. The API server could then no longer list that kind.
     if ('frameProblem' in stored) return { reason: 'no-object', detail: stored.problem };
     const { apiVersion } = stored;
     if (apiVersion === undefined || !canServerDecode(saved, apiVersion, circumstances)) {
@@ -49,9 +49,10 @@ function canServerDecode(
 }
 
 /**
- * Returns whether `served` is a later version of the same API group as `stored`. If so, the API server can decode the stored version. A
- * stored version need not be served: 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable
- * versions before those that it serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
+ * Returns whether `served` is a later version of the same API group as `stored`. If so, the API server can decode the stored version, even
+ * if it does not serve that version. For example, Kubernetes 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server can decode
+ * all beta and stable versions that precede the versions it serves (Kubernetes Deprecation Policy, note to rule 4a). Support for alpha
+ * versions is removed.
  */
 function isLaterVersion(served: string, stored: string): boolean {
   const [newer, older] = [splitApiVersion(served), splitApiVersion(stored)];

@@ -56,9 +56,9 @@ export function hasFinished({ location, stored, ending }: SavedObject): boolean 
 }
 
 /**
- * Returns true for a Job or pod that must not be restored, because it finished after the restored revision and would run again. A Job or
- * pod that had finished earlier is restored with its status, which keeps Helm and GitOps from recreating it. The exception is a Job with
- * `ttlSecondsAfterFinished`, which would be removed again.
+ * Returns true for a Job or pod that must not be restored, because it finished after the revision being restored and would run again. A Job
+ * or pod that had already finished at that revision is restored with its status, which keeps Helm and GitOps from recreating it. However, a
+ * finished Job with `ttlSecondsAfterFinished` is not restored, because Kubernetes would remove it again.
  */
 export function isOver({ location, stored, ending }: SavedObject): boolean {
   if (ending === 'finished') return true;

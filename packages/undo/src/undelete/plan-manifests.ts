@@ -19,7 +19,7 @@ import { nameOfKey } from './undelete-types.ts';
 import { needsItsIdentity } from './volume-snapshots.ts';
 import { byNeed } from './write-order.ts';
 
-/** Matches a protobuf field that this version does not know. The decoder names it after its number, such as `?42`. */
+/** Matches a protobuf field that this version of etcd-ops does not know. The decoder names such a field after its number, as in `?42`. */
 const UNKNOWN_FIELD = /"(\?\d+)":\[/;
 
 /**
@@ -121,7 +121,7 @@ function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   return Object.keys({ ...settings, ...marks }).length === 0;
 }
 
-/** Removes `volumeName` from a claim whose volume was deleted with it, because the claim would otherwise stay Pending for ever. */
+/** Removes `volumeName` from a PersistentVolumeClaim whose volume was deleted with it. The claim would otherwise stay Pending for ever. */
 function adjustClaim(
   claim: SavedObject,
   manifest: JsonObject,
@@ -140,7 +140,7 @@ function adjustClaim(
 function caveatsOf({ stored, location }: SavedObject, manifest: JsonObject): Finding<ManifestCaveat>[] {
   const caveats: Finding<ManifestCaveat>[] = [];
   if (location.kind === 'Secret' && manifest['type'] === TOKEN_SECRET) caveats.push({ reason: 'token' });
-  // Most unknown fields are in the status, which a manifest does not have.
+  // An unknown field in the stored object may not affect the manifest. Most unknown fields are in the status, which a manifest omits.
   const hasUnknown = 'unknownFields' in stored && stored.unknownFields.length > 0;
   const field = hasUnknown ? UNKNOWN_FIELD.exec(formatJson(manifest))?.[1] : undefined;
   if (field !== undefined) caveats.push({ reason: 'unknown-field', detail: field });

@@ -32,9 +32,9 @@ import { isLostSnapshot, snapshotContentKeyOf } from './volume-snapshots.ts';
 import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
 
 /**
- * An undelete writes objects in stages, owners before dependents. The owners of an encrypted object are unknown, so the object is moved to
- * a stage after its possible owners. This constant limits the number of such moves. Each round of moves adds two stages, and two seconds,
- * to the undelete.
+ * An undelete writes objects in stages, owners before dependents. The owners of an encrypted object are unknown, so the object is postponed
+ * to a stage after all objects that might own it. This constant limits how often an object is postponed. Each postponement adds two stages,
+ * and two seconds, to the undelete.
  */
 const DELAYS_MAX = 2;
 
@@ -72,7 +72,8 @@ export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
   const volumes = new VolumePlanner(input);
   for (let skipsTerminating = false; ;) {
-    // Planning may show that a namespace or CRD cannot be restored because its owner is gone. The objects in it must then be planned again.
+    // Planning may show that a namespace or CRD cannot be restored because its owner is gone. The objects that need that namespace or CRD
+    // must then be planned again.
     const known = ownerless.size;
     const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
     if (ownerless.size !== known) continue;
@@ -145,7 +146,7 @@ class Planner {
   /** Decides whether an object can be restored, without considering its owners. The owners are checked afterwards. */
   #consider(saved: SavedObject): Wanted | undefined {
     const today = this.#containers.outlastingKey(saved);
-    // Encryption hides whether `doubtful` and `suspected` objects should be restored, so they are only reported.
+    // An encrypted object with the role `doubtful` or `suspected` is only reported, because it is unknown whether it should be restored.
     if (saved.role === 'doubtful') {
       if (today === undefined) this.#leaveOut(saved, { reason: 'release-unknown' });
       return undefined;
@@ -239,8 +240,9 @@ class Planner {
       if (!hasOwner) this.#leaveOut(one.saved, { reason: 'generated' });
       return hasOwner;
     });
-    // Write a workload later than its claims only if the claims are new. An existing claim is reverted in the same stage as its
-    // StatefulSet. Otherwise, the StatefulSet controller would again make a stopping pod the owner of the claim.
+    // A workload is written after its PersistentVolumeClaims only if the claims are being created. An existing claim is reverted in the
+    // same stage as its StatefulSet. If it were reverted earlier, the StatefulSet controller would make a stopping pod the claim's owner
+    // again.
     const isNewClaim = ({ location, today }: Wanted): boolean =>
       location.kind === 'PersistentVolumeClaim' && today === undefined;
     if (kept.some((one) => isHistory(one.location) || isNewClaim(one))) {
@@ -278,7 +280,8 @@ class Planner {
     const present = new Set(this.#plan.present.map(nameOfKey));
     const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
     const erased = new Set(objects.flatMap(({ key, ending }) => (ending === 'erased' ? nameOfKey(key) : [])));
-    // Report a claim whose volume is gone, even if the claim itself already exists, for example because an earlier undelete restored it.
+    // Report a PersistentVolumeClaim whose volume is gone, even if the claim itself exists, for example because an earlier undelete
+    // restored it.
     const hasLostVolume = (claim: SavedObject): boolean => wasBound(claim) && !live.has(volumeKeyOf(claim)!);
     const missing = claims.filter((claim) => !present.has(nameOfKey(claim.key)) || hasLostVolume(claim));
     return missing.map((claim) => {

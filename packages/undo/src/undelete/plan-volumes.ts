@@ -36,7 +36,7 @@ import {
 } from './undelete-types.ts';
 import { snapshotContentKeyOf } from './volume-snapshots.ts';
 
-/** The workload kinds. After such a workload is deleted, its pods keep using their claims until they have stopped. */
+/** The workload kinds. After such a workload is deleted, its pods keep using their PersistentVolumeClaims until they have stopped. */
 const POD_MAKERS = new Set<string | undefined>(['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod']);
 
 interface Compared {
@@ -59,7 +59,7 @@ export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<Kep
   return { policy, state: 'endangered', ...(isReleased(volume) && { wasReleased: true }) };
 }
 
-/** Returns true for the claim of an ephemeral volume, whose data is meant to be deleted with its pod. */
+/** Returns true for the PersistentVolumeClaim of an ephemeral volume, whose data is meant to be deleted with its pod. */
 export function isScratchClaim(claim: JsonObject): boolean {
   return (
     factsOf(claim).owners.some(({ kind, isController }) => kind === 'Pod' && isController) &&
@@ -67,7 +67,7 @@ export function isScratchClaim(claim: JsonObject): boolean {
   );
 }
 
-/** Describes a claim that was recreated with the name of a deleted claim, but is not bound to the deleted claim's volume. */
+/** Describes a PersistentVolumeClaim that was deleted and created again under the same name, and is not bound to its old volume. */
 export function replacementOf(key: string, old: JsonObject, current: JsonObject | undefined): ReplacedClaim[] {
   if (current === undefined || factsOf(current).isBeingDeleted) return [];
   const [volume, newVolume] = [
@@ -78,9 +78,9 @@ export function replacementOf(key: string, old: JsonObject, current: JsonObject 
 }
 
 /**
- * Prevents the deletion of a claim whose StatefulSet was scaled down with `whenScaled: Delete`. The scale-down makes the stopping pod the
- * owner of the claim, so Kubernetes would delete the claim together with the pod. Returns the unencrypted claim without that owner
- * reference.
+ * Prevents the deletion of a PersistentVolumeClaim whose StatefulSet was scaled down with `whenScaled: Delete`. The scale-down makes the
+ * stopping pod the owner of the claim, so Kubernetes would delete the claim together with the pod. Returns the unencrypted claim without
+ * that owner reference.
  */
 export function reprieveClaim(
   saved: SavedObject,
@@ -95,7 +95,7 @@ export function reprieveClaim(
     : undefined;
 }
 
-/** Whether a scale-down since the backup has made a stopping pod the owner of the claim. */
+/** Returns whether a StatefulSet's scale-down since the backup has made a stopping pod the owner of this PersistentVolumeClaim. */
 export function isCondemnedSince(old: JsonObject, current: JsonObject): boolean {
   return condemningPodOf(current) !== undefined && condemningPodOf(old) === undefined;
 }
@@ -112,9 +112,9 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
 }
 
 /**
- * Marks the claims that are being deleted, but are still in use by the stopping pods of a deleted workload. The undelete waits until those
- * claims are gone, and then restores them. If the undelete restored the workload first, the workload's controller would create empty claims
- * in their place.
+ * Marks the PersistentVolumeClaims that are being deleted, but are still in use by the stopping pods of a deleted workload. The undelete
+ * waits until those claims are gone, and then restores them. If the undelete restored the workload first, the workload's controller would
+ * replace them with empty claims.
  */
 export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
@@ -234,8 +234,8 @@ export class VolumePlanner {
   }
 
   /**
-   * Changes a step so that it writes its volume with the reclaim policy Retain. With the original policy, Kubernetes would release and
-   * erase the volume if it saw the volume before its claim.
+   * Changes a planned write of a PersistentVolume so that the volume gets the reclaim policy Retain. With the original policy, Kubernetes
+   * could see the restored volume before its claim is restored, and would then release and erase the volume.
    */
   #asKept(step: UndeleteStep): UndeleteStep {
     const { saved, options } = this.#input;

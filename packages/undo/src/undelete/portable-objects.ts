@@ -22,8 +22,8 @@ export interface PortableObject {
   location: ObjectLocation;
   manifest: JsonObject;
   /**
-   * The owner references, with the old uids. The list is empty for an object that must be created before its owner, whose controller then
-   * adopts it.
+   * The object's ownerReferences, with the uids from the backup. The list is empty if the object must be created before its owner. The
+   * owner's controller later adopts such an object.
    */
   ownerReferences: JsonObject[];
 }
@@ -38,7 +38,7 @@ const OMISSIONS: Readonly<Record<ManifestOmission, LeftOutReason>> = {
 };
 
 /**
- * Turns saved objects into manifests with their owners, for the same namespace or another one.
+ * Converts backed-up objects to manifests and their ownerReferences, for the same namespace or another one.
  * @throws EtcdOpsError USAGE if the objects are to be copied to another namespace, but do not come from exactly one namespace.
  */
 export function portableObjects(
@@ -129,7 +129,7 @@ export function oldUidOf({ source }: PortableObject): string {
   return factsOf(source.stored.object).uid;
 }
 
-/** Returns the PersistentVolume that a claim had; undefined for other objects. */
+/** Returns the name of the PersistentVolume to which a PersistentVolumeClaim was bound, or undefined for other objects. */
 export function oldVolumeOf({ source }: PortableObject): string | undefined {
   const name =
     source.location.kind === 'PersistentVolumeClaim' ? textIn(fieldAt(source.stored.object, 'spec', 'volumeName')) : '';

@@ -27,13 +27,16 @@ export interface Relocated {
   keys: readonly DecodedKey[];
   /** The keys that cannot be renamed, listed under their original names. */
   leftOut: LeftOutKey[];
-  /** The volume state of each renamed claim. If it is set, the result reports these states instead of those that the planner computes. */
+  /**
+   * The volume state of each renamed PersistentVolumeClaim. If set, the result reports these states instead of those computed during
+   * planning.
+   */
   claims?: ClaimVolume[];
 }
 
 /**
- * Implements `undelete --to-prefix`. Renames keys, and leaves their values as they are. No API server reads such copies of objects, so they
- * serve only for inspection.
+ * Implements `undelete --to-prefix`. Renames keys, and leaves their values as they are. Kubernetes objects that are copied in this way can
+ * only be inspected, because no API server reads them.
  * @param from The part of each key that `to` replaces.
  * @throws EtcdOpsError USAGE when a copy would overwrite a selected key or a key of etcd-ops, or would be written under the prefix of an
  * API server.
@@ -73,9 +76,9 @@ export async function belowPrefix(
  * not match its key, or if a value is not an object.
  */
 async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
-  // An API server's prefix can be recognised by the key of the namespace `default`, which always exists. Any prefix of a copy's key could
-  // be an API server's prefix. For each candidate prefix, this map holds the key that the `default` namespace would have, and one copy
-  // under that prefix.
+  // Any prefix of a new key could be the key prefix of an API server. It is one if the key of the namespace `default` exists below it,
+  // because every Kubernetes cluster has that namespace. For each possible prefix, this maps the key of that namespace to one of the new
+  // keys below the prefix.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
     const folders = nameOfKey(key).split('/').slice(0, -1);
@@ -86,8 +89,8 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
   }
   const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
   for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
-    // Ignore a namespace key that an earlier attempt at this copy has written. That key exists if the user was copying a whole API server
-    // prefix and was interrupted.
+    // Ignore a namespace key that an interrupted run of this same command has written. That happens if the user is copying all keys of an
+    // API server.
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
@@ -114,8 +117,8 @@ function nameCollision(key: Buffer): EtcdOpsError {
 }
 
 /**
- * Implements `undelete --to-namespace`. Makes new objects for another namespace. They are stored as JSON, which an API server reads for
- * every kind (the recognizer in k8s.io/apiserver, server/storage/storage_codec.go).
+ * Implements `undelete --to-namespace`, which creates copies of the objects in another namespace. The copies are stored as JSON, which an
+ * API server can read for every kind (the recognizer in k8s.io/apiserver, server/storage/storage_codec.go).
  */
 export function intoNamespace(
   saved: readonly DecodedKey[],

@@ -19,7 +19,7 @@ export interface Candidate {
   earliest: number;
 }
 
-/** A candidate that will be restored. */
+/** An object that will be restored, after its owners have been checked. */
 export interface Returning<One extends Candidate> {
   candidate: One;
   /** The unencrypted value to write. If the object is restored without its owners, the value has no ownerReferences. */
@@ -37,7 +37,7 @@ export interface ResolvedOwners<One extends Candidate> {
 interface OwnerNode<One extends Candidate> {
   candidate: One;
   owners: readonly OwnerReference[];
-  /** The candidates that own this object. The next field has the candidates that this object owns. */
+  /** The objects to be restored that own this object. The next field lists those that this object owns. */
   above: OwnerNode<One>[];
   below: OwnerNode<One>[];
   /** How many of the object's owners are still undecided, that is, may or may not be restored. */
@@ -47,8 +47,9 @@ interface OwnerNode<One extends Candidate> {
 }
 
 /**
- * Decides which objects can be restored, and orders owners before their dependents. The garbage collector deletes an object when
- * none of its owners exists. So an object needs a restored or an existing owner, or must lose its ownerReferences.
+ * Decides which objects can be restored, and orders owners before their dependents. Kubernetes' garbage collector deletes an object when
+ * none of its owners exists. An object with owners can therefore be restored only if one of them exists or is restored too, or if its
+ * ownerReferences are removed.
  */
 export function resolveOwners<One extends Candidate>(
   candidates: readonly One[],
@@ -99,7 +100,10 @@ function buildOwnerGraph<One extends Candidate>(candidates: readonly One[]): Own
   return nodes;
 }
 
-/** Identifies an object by its uid, or by its key if it is encrypted. The key of a custom resource has its group, but not its kind. */
+/**
+ * Returns an id for an object: its uid, or the parts of its etcd key if it is encrypted. The key of a custom resource contains its API
+ * group, but not its kind.
+ */
 function identityOf({ stored, location: { kind, group, namespace = '', name } }: Candidate): string {
   return 'object' in stored ? factsOf(stored.object).uid : `${kind ?? group}/${namespace}/${name}`;
 }

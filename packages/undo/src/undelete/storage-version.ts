@@ -48,7 +48,7 @@ export function inOneVersion(
   // list may be removed from the CRD at any time.
   const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
   if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, current];
-  // The live status has the fields of the new API version, so the backed-up status is used instead.
+  // Use the status from the backup, because the status of the existing resource has the fields of the newer API version.
   const { status: _status, ...content } = now;
   const status = old['status'] === undefined ? {} : { status: old['status'] };
   return [saved, { ...current, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];

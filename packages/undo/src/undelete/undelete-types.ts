@@ -7,8 +7,8 @@ export interface SavedKey {
   value: Buffer;
   modRevision: number;
   /**
-   * The revision at which the key was created. It is used to order encrypted objects, whose ownerReferences cannot be read, because an
-   * owner is created before its dependents.
+   * The revision at which the key was created. An owner is created before its dependents, so this revision is used to order encrypted
+   * objects, whose ownerReferences cannot be read.
    */
   createRevision?: number | undefined;
   /** The lease id, or 0n for none. */
@@ -99,7 +99,7 @@ export interface UndeleteStep {
   isOrphaned: boolean;
   /** True if controllers create and delete such objects. It is then not a failure if a controller replaces the restored object. */
   isGenerated?: boolean;
-  /** The `createRevision` of an encrypted object, which orders the objects of one kind. */
+  /** The `createRevision` of an encrypted object. Encrypted objects of one kind are written in this order. */
   created?: number | undefined;
 }
 
@@ -148,8 +148,8 @@ export function isDataLost({ data }: Pick<ClaimVolume, 'data'>): boolean {
 export const VOLUME_STATES = ['endangered', 'kept', 'bound', 'lost'] as const;
 
 /**
- * A PersistentVolume that has the policy Retain while its claim is restored. The etcd keys in it are strings as {@link nameOfKey} returns
- * them.
+ * A PersistentVolume whose reclaim policy is set to Retain while its PersistentVolumeClaim is being restored. The etcd keys in this record
+ * have the format of {@link nameOfKey}.
  */
 export interface KeptVolume {
   key: string;
@@ -169,7 +169,7 @@ export interface KeptVolume {
  */
 export const PENDING_ACTIONS = ['cancel', 'cancelled', 'missed', 'await', 'leave'] as const;
 
-/** A claim or volume that has a deletionTimestamp, but still exists because of a finalizer. */
+/** A PersistentVolumeClaim or PersistentVolume that has a deletionTimestamp, but still exists because of a finalizer. */
 export interface PendingDeletion {
   key: string;
   object: ObjectLocation;
@@ -181,7 +181,7 @@ export interface PendingDeletion {
   lostOwner?: string;
 }
 
-/** A claim that was deleted and created again, while the volume of the deleted claim still exists. */
+/** A PersistentVolumeClaim that was deleted and created again, while the volume of the deleted claim still exists. */
 export interface ReplacedClaim {
   key: string;
   volume: string;
@@ -228,7 +228,7 @@ export interface UndeleteOptions {
   /** Also restore events, and objects that controllers create. */
   generated: boolean;
   accept: readonly AcceptedRisk[];
-  /** Default: `/registry`. */
+  /** The key prefixes under which API servers store objects. The default is `/registry`. */
   registryPrefixes: readonly string[];
   /**
    * The API server's encryption keys. Values are decrypted with them for all checks, and are encrypted with the current key when they are

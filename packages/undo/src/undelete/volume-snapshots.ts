@@ -15,8 +15,9 @@ export function snapshotContentKeyOf({
 }
 
 /**
- * Returns whether a volume snapshot or its content can be restored only with the original uid. A VolumeSnapshotContent is bound to one uid,
- * so a snapshot that is recreated from its manifest cannot be bound to it again.
+ * Returns whether a VolumeSnapshot or VolumeSnapshotContent can be restored only with the snapshot's original uid. A VolumeSnapshotContent
+ * is bound to the uid of its VolumeSnapshot. A snapshot that is recreated from its manifest has a new uid, and cannot be bound to its
+ * content again.
  */
 export function needsItsIdentity(saved: SavedObject): boolean {
   return snapshotContentKeyOf(saved) !== undefined || isErasingContent(saved);

@@ -20,10 +20,11 @@ const FIRST_KINDS = [
 ];
 
 /**
- * Sorts objects so that those which others need come first. It is used for manifests, and for the keys within one *stage* of an undelete.
- * An undelete writes in numbered stages with a pause after each, so that Kubernetes sees owners before their dependents. The order matters
- * even within one transaction, because the garbage collector deletes a dependent that it sees before its owner, and remembers the owner's
- * uid as missing.
+ * Sorts objects so that those which others need come first. This order is used for manifests, and for the keys within one *stage* of an
+ * undelete. An undelete writes in numbered stages with a pause after each, so that Kubernetes sees owners before their dependents.
+ *
+ * The order matters even within one transaction. If Kubernetes' garbage collector sees a dependent before its owner, it deletes the
+ * dependent, and remembers the owner's uid as missing.
  */
 export function byNeed(left: Sortable, right: Sortable): number {
   return (
@@ -67,15 +68,17 @@ export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || isDefaultAccount(location);
 }
 
-/** The workload kinds whose controllers immediately create new revisions and claims if they find none. */
+/**
+ * The workload kinds whose controllers immediately create new ReplicaSets, ControllerRevisions or PersistentVolumeClaims if they find none.
+ */
 export const WORKLOADS: ReadonlySet<string | undefined> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
 /**
  * Encrypted objects are grouped by kind into tiers, which are written one after the other. This is the number of write stages reserved for
- * each tier. It exceeds the length of any chain of owners, so tiers cannot overlap.
+ * each tier. Each level of ownership takes one stage, and no object has this many levels of owners, so tiers cannot overlap.
  */
 const TIER = 2 ** 32;
-/** Encrypted kinds that are written together with the workloads, before controllers act on any of them. */
+/** The kinds whose encrypted objects are written together with the workloads, so that they all exist before controllers react. */
 const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'ControllerRevision', 'PersistentVolumeClaim'];
 
 /**

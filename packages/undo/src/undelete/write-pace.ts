@@ -39,7 +39,10 @@ export class WritePace {
     return Math.floor(this.#atOnce);
   }
 
-  /** The time to wait before the next transaction. If etcd is nearby, it is at least as long as the last transaction took. */
+  /**
+   * The time to wait before the next transaction. If the network latency to etcd is low, the wait is at least the last transaction's
+   * duration.
+   */
   get restMs(): number {
     return this.#restMs;
   }

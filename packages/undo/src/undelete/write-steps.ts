@@ -13,8 +13,8 @@ import { WritePace } from './write-pace.ts';
 const BATCH_KEYS_MAX = 64;
 const BATCH_BYTES_MAX = 512 * 1024;
 /**
- * The pause between two stages. It gives the API server's watches and the garbage collector time to see the owners before their dependents
- * arrive.
+ * The pause between two stages (groups of writes). It gives the API server's watches and Kubernetes' garbage collector time to see the
+ * owners before their dependents are written.
  */
 const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;
@@ -37,7 +37,7 @@ export interface WriteOptions {
   liveLeases?: Iterable<bigint> | undefined;
   /**
    * Decides what to do with a key that another client has changed since the plan was made.
-   * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
+   * @returns a new write that preserves the other client's change, `done` if no write is needed any more, or undefined to skip the key.
    */
   rebase?: ((key: Buffer, current: LiveKey) => WriteStep | 'done' | undefined) | undefined;
   /**
@@ -68,7 +68,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   const report: WriteReport = { written: 0, changedMeanwhile: [], leases: new Map() };
   const writer = new StepWriter(options, report);
   const pace = new WritePace();
-  // A failed transaction stays in the set, so that the next wait throws its error.
+  // The transactions in progress. A failed transaction stays in this set, so that its error is thrown when the set is next awaited.
   const inFlight = new Set<Promise<void>>();
   // Collect failures as they happen. A transaction may fail during a pause, when nothing awaits it, and an unhandled rejection would end
   // the process.
