@@ -39,7 +39,7 @@ const ADD_KEY: Readonly<Record<Language, string>> = {
 };
 const PAGE_FOLDERS: Readonly<Record<Language, string>> = { en: 'docs/operations', zh: 'docs/zh/operations' };
 
-/** The suggested commands that send requests to a fleet. Other commands reject the flags for the NATS account OPS. */
+/** The suggested commands that send NATS requests to a fleet. Only these commands accept the flags that log in to the NATS account OPS. */
 const SENDS_REQUESTS = new Set([
   'check',
   'deleted',

@@ -6,8 +6,8 @@ export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 /** Age at which the reported member health is stale. A large fleet polls every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
 /**
- * How long captured changes may wait for their upload to a slow store before a problem is reported. Three delta intervals are added to
- * this.
+ * How long captured changes may wait for their upload to a slow store before a problem is reported. The actual limit is this time plus
+ * three times the interval between deltas.
  */
 export const UNSTORED_MS = 3 * MINUTE_MS;
 /** NATS is assumed to accept writes as long as the captured changes lag behind etcd by less than this. */
@@ -16,9 +16,9 @@ export const CAPTURE_LAG_MS = MINUTE_MS;
 export const FULL_LATE_MS = 120 * MINUTE_MS;
 /** Maximum age of the last successful test restore, which runs once a day by default. */
 export const UNPROVEN_MS = 3 * DAY_MS;
-/** Grace period for a new installation to supply the decryption key. After it, a test restore records that the key is missing. */
+/** How long a new installation may run without the decryption key. After this time, a test restore records that the key is missing. */
 export const KEYLESS_MS = 15 * MINUTE_MS;
-/** How long the alarm about a suspicious deletion is reported. The state before the deletion stays pinned for longer. */
+/** How long the alarm about a suspicious deletion is reported. The revision before the deletion is protected from retention for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
 /**
  * How long a warning is shown after objects have vanished from the store. The time is short for metadata files (`records`), because those
@@ -35,8 +35,8 @@ export function copyLimitMs(periodMs: number): number {
   return UNCOPIED_MS + 3 * periodMs;
 }
 /**
- * How long garbage collection may be overdue after a full snapshot. Three garbage collection intervals are added to this. The margin is
- * needed because in a large fleet the job waits in a queue.
+ * How long garbage collection may be overdue after a full snapshot. The actual limit is this time plus three times the interval between
+ * garbage collections. The margin is needed because in a large fleet the job waits in a queue.
  */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 /**
@@ -46,7 +46,7 @@ export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
 /**
  * How long a NATS node may lag before it is reported. The alert for a node that is down is delayed by the same time. During a rolling
- * restart, this lets the metric return to normal before the next node restarts.
+ * restart, this delay lets the alert's metric return to normal between the restarts of two nodes.
  */
 export const NATS_NODE_MS = MINUTE_MS;
 /** How long before a certificate expires the warning begins. The alert rule `EtcdOpsCertificateExpires` has the same limit. */

@@ -15,8 +15,8 @@ import { readEvictionPercent } from './kubelet-eviction.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 /**
- * The temporary disk space for backups. A test restore and an interim full snapshot need up to twice the database size, and the test etcd
- * allocates two WAL files.
+ * The temporary disk space that backup jobs need. A test restore, or building a full snapshot from existing backups, needs up to twice the
+ * database size. The etcd that a test starts also allocates two WAL files.
  */
 const WORK = { databases: 2, bytes: 128_000_000 };
 const NEARLY_FULL_SHARE = 0.9;

@@ -42,13 +42,13 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
     return rules.some(({ obscures }) => obscures?.includes(id)) ? 'unknown' : EVIDENCE[id](facts, nowMs);
   };
   const invariants = Object.fromEntries(INVARIANT_IDS.map((id) => [id, judge(id)])) as Invariants;
-  // Without an intact backup chain, it is unknown whether the restorable state is recent.
+  // If the newest backups are not known to be restorable (`chain`), it is also unknown whether a recent state can be restored.
   return invariants.chain !== 'yes' && invariants.history === 'yes'
     ? { ...invariants, history: 'unknown' }
     : invariants;
 }
 
-/** Returns the invariants whose feature is not configured. JSON reports them as true, and text output shows them as off. */
+/** Returns the health checks (invariants) whose feature is not configured. JSON reports them as true, and text output shows them as off. */
 export function unconfigured(facts: HealthFacts): InvariantId[] {
   const chain = readBackups(facts)?.chain;
   const isPlain = chain === undefined ? facts.report?.repository?.isPlainText : chain.recipients.length === 0;
@@ -69,16 +69,16 @@ export function unexplained(invariants: Invariants, problems: readonly HealthPro
 }
 
 /**
- * Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat to an external monitor is
- * sent only if this is true.
+ * Returns whether a recent state of this etcd is known to be restorable, and no health check (invariant) has failed. The heartbeat to an
+ * external monitor is sent only if this is true.
  */
 export function isProtected(invariants: Invariants): boolean {
   return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
 }
 
 /**
- * Returns whether a cluster without problems gets the verdict `all is well`. Only `chain`, `history` and `etcd` must be confirmed, because
- * the other invariants cannot be checked from every machine.
+ * Returns whether a cluster without problems gets the verdict `all is well`. Only the checks `chain`, `history` and `etcd` must be known to
+ * pass, because the other checks cannot be run from every machine.
  */
 export function isWell(invariants: Invariants): boolean {
   return isProtected(invariants) && invariants.etcd === 'yes';
@@ -102,7 +102,10 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
   return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
-/** Combines the caller's scan of the repository with the services' scan. The latter is needed to notice backups that have gone missing. */
+/**
+ * Returns the result of one health check, from both the caller's scan of the repository and the services' scan. The services' scan is
+ * needed to notice backups that have gone missing.
+ */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);
   const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
@@ -130,8 +133,8 @@ function reportedEvidence(id: InvariantId, { repository, durable }: ClusterRepor
 }
 
 /**
- * Decides whether the backups hold the history of the running etcd. A running capture counts as evidence, because the watcher checks for a
- * diverged history whenever it resumes.
+ * Decides whether the backups have the same history as the running etcd. If the watcher service is capturing changes, the answer is yes,
+ * because the watcher checks for a diverged history whenever it resumes its watch.
  */
 function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const storedMs = report && restorableMs(report);
@@ -143,8 +146,8 @@ function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
   const end = repository?.restorable;
   if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
-    // The store has a higher revision than the watcher reports. That is harmless if the watcher reported before the upload. A report that
-    // is clearly later than the upload should have included that revision.
+    // The store has a higher revision than the watcher service reports as captured. That is harmless if the watcher's report is older than
+    // the upload. If the report is clearly newer, it should include the uploaded revision, so the two histories differ.
     if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
     if (end.timeline > timeline) return 'unknown';
   }

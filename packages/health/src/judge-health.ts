@@ -18,9 +18,9 @@ import { outlineOf } from './members/split-advice.ts';
 import { withRecovery } from './recovery/unfinished-recovery.ts';
 
 export interface Health {
-  /** Yes, no or unknown for each condition that must hold, such as that the newest state can be restored. */
+  /** The result of each health check, such as "the newest state can be restored": yes, no or unknown. */
   invariants: Invariants;
-  /** The problems, most urgent first. Each false invariant has at least one problem. */
+  /** The problems, most urgent first. Each failed health check has at least one problem. */
   problems: HealthProblem[];
 }
 
@@ -157,8 +157,8 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // Decide which deletion alarms from the pins to report. The services know which of their own alarms are open. Their repository scan adds
-  // the alarms that another daemon has raised.
+  // Each deletion alarm leaves a record (pin) in the repository. Decide which of these records to report as alarms. The services know which
+  // of their own alarms are still active. Alarms that another daemon raised are taken from the services' repository scan.
   const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>
@@ -182,7 +182,9 @@ function breaksInvariant(problem: HealthProblem): boolean {
   return ruleOf(problem).breaks !== undefined;
 }
 
-/** Adds the problems that a restorer found in the repository, unless a later full snapshot or test restore has made them obsolete. */
+/**
+ * Adds the problems that the restorer service found in the repository, unless a later full snapshot or test restore has made them obsolete.
+ */
 function withReading(
   running: HealthProblem[],
   report: ClusterReport,

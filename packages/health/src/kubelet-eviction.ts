@@ -22,7 +22,10 @@ const FLAG_FILES = [
 ];
 /** The kubelet's configuration files. Kubespray's file comes first, because its kubelet ignores the file that kubeadm leaves behind. */
 const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/config.yaml'];
-/** Matches the flag and the rest of its line, up to a comment or the soft thresholds. A comma or a backslash continues the line. */
+/**
+ * Matches the flag `--eviction-hard` and the rest of its line, up to a comment or `--eviction-soft`. A comma or a backslash continues the
+ * line.
+ */
 const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
 /**
  * Matches one threshold. The kubelet ignores spaces around its name and value (`LangleSeparatedMapStringString` in k8s.io/component-base).

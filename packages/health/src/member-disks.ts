@@ -33,8 +33,8 @@ export function defragBytes(inUseBytes: number, { hasGrowingWal }: { hasGrowingW
 }
 
 /**
- * Checks the free disk space of the members on this host. The daemon's own disk is skipped, because `judgeDisk` applies a stricter limit to
- * it. As in `judgeDisk`, there are no warnings if the user has set the reserved disk space to 0 bytes.
+ * Checks the free disk space of the members on this host. The disk of the daemon's state directory is skipped, because `judgeDisk` checks
+ * that disk against a stricter limit. As in `judgeDisk`, there are no warnings if the user has set the reserved disk space to 0 bytes.
  */
 export async function judgeMemberDisks(
   cluster: Pick<Assessment, 'members'> | undefined,
@@ -56,7 +56,7 @@ export async function judgeMemberDisks(
       problems.push({ id: 'etcd-disk-low', facts: { host: hostname(), member: name, path, freeBytes, neededBytes } });
     }
   }
-  // A member that does not respond may be the one whose disk is full.
+  // The result is incomplete if a member does not respond, because that member may be the one whose disk is full.
   const isAllSeen = hasLocal || (members.length > 0 && members.every(({ status }) => status !== undefined));
   return { problems, notes, isKnown: isAllSeen && notes.length === 0 };
 }

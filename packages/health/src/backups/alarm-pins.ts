@@ -1,6 +1,9 @@
 import type { LocalizedText, PinRecord } from '@etcd-ops/core';
 
-/** The pin with which a deletion alarm protects the earlier state from retention. `id` and `at` are the id and the time of the deletion. */
+/**
+ * A pin is a record that keeps retention from deleting a revision. The alarm about a large deletion creates one for the revision before
+ * that deletion. `id` and `at` are the id and the time of the deletion.
+ */
 export interface AlarmPin {
   id: string;
   at: string;
@@ -10,7 +13,10 @@ export interface AlarmPin {
   subject?: LocalizedText;
 }
 
-/** Returns the unexpired pins that deletion alarms have created. A pin is omitted if the deleted keys have been restored. */
+/**
+ * Returns the unexpired pins (protected revisions) that deletion alarms have created. A pin is omitted if the deleted keys have been
+ * restored.
+ */
 export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
   return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
     deletion !== undefined && Date.parse(until) > nowMs && !pins.some(({ record }) => record.undone === deletion)

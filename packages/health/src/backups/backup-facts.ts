@@ -45,14 +45,17 @@ export interface BackupFacts {
   /** The newest restorable revision, and when it was captured. */
   end?: { revision: number; timeMs: number } | undefined;
   lastStored?: LastStored;
-  /** The gaps within the recorded restorable range, oldest first. `timeline` is set only for a gap in an earlier timeline. */
+  /**
+   * The revisions that are recorded as restorable, but are missing from the backups, oldest first. `timeline` is set only for a gap in one
+   * of the cluster's earlier histories (timelines).
+   */
   gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
   /** Describes changes that were captured after `end` but cannot be restored. */
   later?: string | undefined;
   damaged: readonly DamagedEntry[];
   /** Whether the given private keys decrypt the newest backup. It is absent if decryption was not tried. */
   opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
-  /** The last successful test restore. The chain that starts at the full snapshot `full` matched the cluster up to revision `to`. */
+  /** The last successful test restore. It restored the full snapshot `full` and its deltas, and matched the cluster up to revision `to`. */
   proven?: { full: string; to: number; timeMs: number } | undefined;
   /** Whether the repository has a test restore result that cannot be read. */
   hasUnreadableProof?: boolean;
@@ -69,11 +72,11 @@ export interface BackupFacts {
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
   dispute?: Dispute | undefined;
-  /** The hosts whose daemons no longer renew their standby records. */
+  /** The hosts whose standby daemons have stopped renewing their heartbeat records in the store. */
   deadStandbys?: string[];
   differingStandbys?: { host: string; settings: string[] }[];
   clockSkew?: ClockSkew | undefined;
-  /** The objects of the newest timeline that are dated in the future. */
+  /** The backup files of the cluster's newest history (timeline) whose timestamps are in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
   refusedDeletions: number;
@@ -81,7 +84,7 @@ export interface BackupFacts {
   chain?: NewestChain | undefined;
   /** The content of `cluster.json`. It is absent if the file does not exist and no daemon writes to the repository, as after an import. */
   record?: FoundRecord | undefined;
-  /** The fingerprints of the configured recipients. It is absent when they are unknown. */
+  /** The fingerprints of the public keys (recipients) that backups are configured to be encrypted to. It is absent if they are unknown. */
   recipients?: readonly string[] | undefined;
   /**
    * The name of the host that writes these backups. It is set only if that host's configured encryption recipients differ from those in
@@ -192,9 +195,9 @@ async function readRecordedRecipients(record: FoundRecord): Promise<readonly str
 }
 
 /**
- * Sets `later` if the backups in the store end before the revision that the services report as uploaded. This detects that the newest
- * backup file was deleted, which a listing of the store alone cannot show.
- * @param stored The last uploaded revision. The services MUST have reported it before the listing began.
+ * Sets the field `later` if the backups in the store end before the revision that the services report as uploaded. This detects that the
+ * newest backup file was deleted, which a listing of the store alone cannot show.
+ * @param stored The last uploaded revision. The services MUST have reported it before the store was listed.
  */
 export function withStoredEnd(
   facts: BackupFacts,
@@ -235,7 +238,10 @@ function failedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['fai
   return { at, problem, damage: assessDamage(inventory, keys) };
 }
 
-/** Returns the last plausible time at which the cluster was seen within a range of revisions, or 0 if there is none. */
+/**
+ * Returns the latest time at which the cluster is known to have been at a revision in this range, or 0 if there is none. Implausible
+ * timestamps are ignored.
+ */
 function lastSeenMs(dated: TimelineInventory, { from, to }: { from: number; to: number }): number {
   const times = [
     ...dated.fulls.map((full) => ({ revision: full.revision, timeMs: seenMsAtOrBelow(full, dated) ?? 0 })),

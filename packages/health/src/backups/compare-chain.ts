@@ -35,13 +35,14 @@ export async function compareChain(
   const compared = await orError(async (): Promise<ChainComparison> => {
     using member = new EtcdMember(endpoint, etcdAccess(spec));
     const call = { timeoutMs: TIMEOUT_MS, signal: responseTimeout(3 * TIMEOUT_MS) };
-    // This read happens after the store was listed, so even a lagging member has every backed-up revision of its own history.
+    // Read etcd's revision. This is a linearizable read, made after the store was listed. So if the backups are from this cluster, even a
+    // lagging member has reached every backed-up revision.
     const ahead = (await member.linearizableRead(call)).revision - chain.revision;
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);
     if (rows !== 'other' || chain.revision <= 2) return { rows, ahead };
-    // A compaction at this revision may have removed some of its rows, which would explain a difference. To detect such a compaction, check
-    // whether the previous revision is still readable.
+    // A compaction at this revision may have removed some of the revision's changes from etcd, which would explain a difference. To detect
+    // such a compaction, check whether the previous revision is still readable.
     const before = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
     return { rows: before === 'unknown' ? before : rows, ahead };
   });

@@ -2,8 +2,8 @@ import { parseObjectKey, restorableRanges, without, type Inventory, type Restora
 import { z } from 'zod';
 
 /**
- * The effect of damaged objects on restores. Other versions read this data from health problems and task summaries, so fields may be added
- * but not removed.
+ * The effect of damaged backup files on restores. Other versions of etcd-ops read this data from health problems and task summaries, so
+ * fields may be added but not removed.
  */
 export const foundDamageSchema = z.object({
   count: z.int(),

@@ -15,7 +15,9 @@ import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
-/** The largest clock error that S3 accepts. On a host with a slow clock, another host's test restore can appear this far in the future. */
+/**
+ * The largest clock error that S3 accepts. If this host's clock is slow, another host's test restore can be dated this far in the future.
+ */
 const SKEW_MS_MAX = 900_000;
 
 /** The state of the cluster at the endpoints, if it was queried and has responded. */
@@ -86,8 +88,8 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
 }
 
 /**
- * Returns the recipients (public keys) that cannot decrypt the whole newest backup chain, because some file in the chain is not encrypted
- * to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
+ * Returns the public keys (recipients) whose owners could not restore the newest state, because the full snapshot or one of its deltas is
+ * not encrypted to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
  */
 function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
@@ -138,7 +140,9 @@ export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined
   return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
 }
 
-/** Returns the `since` of a problem if a timestamp is older than the limit. An unknown age counts as exceeding every limit. */
+/**
+ * If a timestamp is older than the limit, returns the `since` field for the resulting health problem. An unknown age exceeds every limit.
+ */
 function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
   const ageMs = credibleAgeMs(timeMs, nowMs);
   if (ageMs === undefined) return {};
@@ -210,7 +214,7 @@ export function judgeProofs(
     const reason = problem === undefined ? undefined : { en: problem, zh: problem };
     return [{ id: 'proof-failed', since: at, facts: { reason, ...(damage && { damage }) } }];
   }
-  // Test restores have been unable to decrypt the backups for too long, because the private key is missing.
+  // Check whether test restores have failed for too long because they have no private key that decrypts the backups.
   const isRefused =
     sealed !== undefined && sealed.refusedMs > sealed.decryptedMs && nowMs - sealed.decryptedMs > UNPROVEN_MS;
   const keyless: HealthProblem[] = isRefused

@@ -9,12 +9,18 @@ import {
 import { isInFuture } from '@etcd-ops/texts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
-/** The last backups and test restores in a repository. A value of 0 means that there is none, and an unknown value is absent. */
+/**
+ * Facts about the newest backups and test restores in a repository. A field is 0 if there is no such backup or test, and absent if its
+ * value is unknown.
+ */
 export type LastStored = NonNullable<NonNullable<ClusterReport['repository']>['lastStored']>;
 
 const NONE = { timeMs: 0, revision: 0, bytes: 0 };
 
-/** Summarizes a repository for the metrics, which must not depend on the task history of one host. */
+/**
+ * Summarizes the newest backups and test restores for the metrics. They are read from the repository, so that the metrics do not depend on
+ * which tasks this host has run.
+ */
 export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: number): LastStored {
   const isCredible = (timeMs: number): boolean => timeMs > 0 && !isInFuture(timeMs, nowMs);
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);

@@ -73,7 +73,7 @@ async function readEnd(
     const reason = `it contains revisions ${end.firstRevision} to ${end.lastRevision} of timeline ${end.timeline}, which does not match its name`;
     return { damage: { key, reason } };
   } catch (error) {
-    // A missing delta was merged or deleted by retention after the store was listed.
+    // A missing delta is not damage: it was merged, or deleted by retention, after the store was listed.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     if (!isEtcdOpsError(error, 'DELTA_DAMAGED') && !isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
     return { damage: { key, reason: error.message } };

@@ -9,10 +9,11 @@ export interface SeenFull {
 
 /**
  * Returns the full snapshot with the most recent data. Snapshots are ordered by when etcd had their data, not by when the files were
- * written. So a new file with old data does not make the backups look fresh. Examples are a compacted old state, and a snapshot of a member
- * without a quorum.
+ * written. So a new file with old data does not make the backups look fresh. Examples are a snapshot that `compact` built from old backups,
+ * and a snapshot of a member without a quorum.
  *
- * A snapshot that is dated in the future is used only if there is no other. Otherwise it would be the newest snapshot until that date.
+ * A snapshot that is dated in the future is used only if there is no other. Otherwise it would count as the newest snapshot until that
+ * date.
  */
 export function newestSeen(timelines: readonly TimelineInventory[], nowMs: number): SeenFull | undefined {
   const fulls = timelines
@@ -21,7 +22,7 @@ export function newestSeen(timelines: readonly TimelineInventory[], nowMs: numbe
   return fulls.findLast(({ timeMs }) => !isInFuture(timeMs, nowMs)) ?? fulls.at(-1);
 }
 
-/** Splits the objects of a timeline into those with plausible dates and those that are dated in the future. */
+/** Splits the backup files of one history (timeline) into those with plausible dates and those that are dated in the future. */
 export function splitByDate(
   timeline: TimelineInventory,
   nowMs: number,

@@ -33,7 +33,7 @@ export async function findClusterRecord(
   try {
     return (await readClusterRecord(store, cluster, signal && { signal })) ?? 'missing';
   } catch (error) {
-    // A file in archive storage is treated like one of a newer format: its content is unknown, and it must not be replaced.
+    // A file in an archive storage class cannot be read. It is treated like a file of a newer format, because neither may be replaced.
     if (error instanceof LaterFormatError || isArchived(error)) return 'later-format';
     if (isDamagedRecord(error)) return 'damaged';
     throw error;
@@ -45,7 +45,10 @@ export function recordedSettings(record: FoundRecord | undefined): Settings {
   return (typeof record === 'object' && settingsSchema.safeParse(record.spec).data) || {};
 }
 
-/** Returns the fingerprints of the public keys that backups are encrypted to: none without encryption, undefined if unreadable here. */
+/**
+ * Returns the fingerprints of the public keys that backups are encrypted to. The list is empty if backups are not encrypted. Returns
+ * undefined if this host cannot read the keys.
+ */
 export async function readFingerprints({
   encryption,
 }: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {

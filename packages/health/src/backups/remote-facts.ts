@@ -5,11 +5,11 @@ import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
 /**
- * A daemon records when etcd last responded to it. If that time is more than this long ago, etcd was unreachable, because a daemon queries
- * etcd more often than this.
+ * A daemon records when etcd last responded to it. If that response is older than this limit, etcd was unreachable, because a daemon
+ * queries etcd at shorter intervals.
  */
 const ANSWER_AGE_MS_MAX = 30_000;
-/** A tolerance for the start of an outage, which may be dated slightly before etcd's last response. */
+/** A tolerance for comparing times. The recorded start of an outage may be slightly earlier than etcd's last response before the outage. */
 const OUTAGE_MS_MIN = 10_000;
 
 /**
@@ -37,8 +37,8 @@ export async function readRemoteFacts(
 }
 
 /**
- * Returns whether a daemon's record shows that etcd has responded since an outage alert. The alert alone is not reliable, because it stays
- * open if the daemon stopped soon after the outage.
+ * Returns whether a daemon's heartbeat record shows that etcd has responded since an outage alert was raised. A firing alert does not prove
+ * that etcd is still down, because the alert is never resolved if the daemon stopped soon after the outage.
  */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;

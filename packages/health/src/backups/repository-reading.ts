@@ -66,7 +66,8 @@ export async function readRepositoryProblems(
     if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
     if (backups.lastStored !== undefined) found.lastStored = backups.lastStored;
     const { proven } = proofs;
-    // After a restore, the same revision number means a different state in each timeline, so only the newest timeline counts.
+    // Count a test restore only if it tested the cluster's newest history (timeline). After a restore, the same revision number means
+    // different data in the old and the new timeline.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
       found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
@@ -76,7 +77,7 @@ export async function readRepositoryProblems(
     contents = { inventory, backups };
   } catch (thrown) {
     const error = firstFailure(thrown);
-    // The store reports its own errors, but the timeout may also expire between two calls to the store.
+    // Detect a timeout. A store call that times out throws its own error, but the timeout may also expire between two calls.
     const isLate = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
     if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
@@ -89,11 +90,12 @@ export async function readRepositoryProblems(
 }
 
 /**
- * Removes duplicate deletion alarms from a report. An alarm can have two sources: the running services, and a repository scan that finds
- * the alarm's pin in the store. The services' version is preferred, because it shows whether the keys were restored.
+ * Removes duplicate deletion alarms from a report. An alarm can be reported by two sources: the running services, and a repository scan.
+ * The scan finds the alarm's pin, a record in the store that protects the revision before the deletion. The services' version is preferred,
+ * because it shows whether the keys were restored.
  *
- * An alarm from the scan is kept only if it is not in `known`, and was raised before the current watcher started. Such alarms exist after a
- * failover, or after NATS has lost its data.
+ * An alarm from the scan is kept only if it is not in `known`, and was raised before the current watcher service started. Such alarms exist
+ * after a failover, or after NATS has lost its data.
  */
 export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
   const { repository, watchedSince = '' } = report;

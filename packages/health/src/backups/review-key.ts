@@ -10,9 +10,9 @@ export interface Prover {
 }
 
 /**
- * Checks whether this restorer service has the key for the encrypted backups. Other hosts learn this only from the results of test restores
- * in the store. So a new test restore is requested in two cases: the key was added after those results were recorded, or the key is missing
- * and no result says so yet.
+ * Checks whether this restorer service has the private key for the encrypted backups. Other hosts can learn that only from the results of
+ * test restores, which are in the store. A new test restore is therefore requested whenever those results are outdated: the key has been
+ * added since, or the key is missing and no result says so yet.
  *
  * `sealed` is undefined for unencrypted backups. Otherwise it holds when the backups began (`sinceMs`), when a test restore last decrypted
  * them (`decryptedMs`), and when a test restore last failed to decrypt them (`refusedMs`).

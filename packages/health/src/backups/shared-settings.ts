@@ -5,8 +5,9 @@ import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FoundRecord } from './recorded-facts.ts';
 
 /**
- * Returns digests of the settings that should stay the same after a failover. Addresses and paths may differ between hosts. Hosts with
- * different versions compare these digests, so a group of settings must be renamed when its content changes.
+ * Returns a digest for each group of settings that should be equal on the active daemon and its standbys. Addresses and paths may differ
+ * between hosts. Different versions of etcd-ops compare these digests by group name, so a group must be renamed whenever settings are added
+ * to it or removed from it.
  */
 export function sharedSettings({
   retention,

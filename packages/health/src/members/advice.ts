@@ -33,7 +33,7 @@ export function adviceFor(cluster: Assessed): Advice[] {
   return found.toSorted((left, right) => PROBLEMS.indexOf(left.problem) - PROBLEMS.indexOf(right.problem));
 }
 
-/** Lists members for a sentence in each language. `words` are their names, or ids, as command-line arguments. */
+/** Formats the members' names as a list for a sentence, in each language. `words` has the names or ids to pass to a command. */
 function named(members: readonly AssessedMember[]): LocalizedText & { words: string[] } {
   const words = members.map(({ word }) => word);
   return { en: words.join(', '), zh: words.join('、'), words };
@@ -349,7 +349,8 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
               en: `${en} cannot be reached from here, but may still be running.`,
               zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
             },
-        // A hung member can look merely unreachable, because the other members stay connected while its host still accepts TCP data.
+        // A hung member can look as if only this host could not reach it. The other members stay connected to it as long as its host
+        // accepts TCP data.
         manual: manual('give-endpoints', {
           en: `${renderOn(GIVE_ENDPOINTS.text).en} If a member does not respond even on its own host, it is hung, so restart it.`,
           zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
@@ -408,7 +409,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
     en: 'CORRUPT: etcd refuses writes, because its members held different data.',
     zh: 'CORRUPT：各成员的数据曾不一致，etcd 拒绝写入。',
   };
-  // The alarm is disarmed only when every voter has been compared.
+  // The repair disarms the CORRUPT alarm only after comparing the data of every voter, so all voters must be reachable.
   if (equal.value !== 'yes' && voters.some(({ state }) => state === 'unreachable')) {
     return [{ problem: 'corrupt-alarm', members: named(voters).words, message, manual: GIVE_ENDPOINTS }];
   }

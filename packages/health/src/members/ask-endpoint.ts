@@ -30,14 +30,14 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
     const read = status.code === 'ETCD_AUTH' ? await orError(async () => await client.linearizableRead(call)) : status;
     return { endpoint, failure: status, ...(isEtcdOpsError(read) ? {} : { readRevision: read.revision }) };
   }
-  // The first request is not timed, because it also opened the connection.
+  // Measure the latency with this second request, because the time of the first request includes opening the connection.
   const startedMs = performance.now();
   const read = await orError(
     async () => await (status.isLearner ? client.status(call) : client.linearizableRead(call)),
   );
   const latencyMs = Math.round((performance.now() - startedMs) * 10) / 10;
   if (isEtcdOpsError(read)) {
-    // The member may have lost its leader while the read was waiting.
+    // After a timeout, request the status again, because the member may have lost its leader while the read was waiting.
     const later = read.code === 'ETCD_TIMEOUT' ? await orError(async () => await client.status(call)) : status;
     return { endpoint, status: isEtcdOpsError(later) ? status : later, failure: read };
   }

@@ -54,7 +54,7 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
       settleTimer = setTimeout(() => end('listens'), stayOpenMs);
       socket.once('end', () => end('refuses')).resume();
     });
-    // Firewalls that reject a connection report an unreachable host.
+    // The error "host unreachable" counts as `silent`, because a firewall in front of a running etcd can cause it.
     socket.once('error', ({ code }: NodeJS.ErrnoException) =>
       end(code === 'ECONNREFUSED' || settleTimer !== undefined ? 'refuses' : 'silent'),
     );

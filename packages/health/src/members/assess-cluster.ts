@@ -11,7 +11,7 @@ import { countVotes } from './votes.ts';
 interface Comparison {
   /** Whether at least two members are known to hold different data. */
   isDifferent: boolean;
-  /** The members that have the majority's HashKV. The majority is counted among all voters, including those that did not respond. */
+  /** The members whose HashKV is shared by a majority. That majority must be one of all voters, including those that did not respond. */
   sound: MemberFacts[];
   /**
    * The members that agree with a majority of all voters. They are compared by hash, or by revision if there are no hashes. It is empty if
@@ -23,8 +23,8 @@ interface Comparison {
 }
 
 /**
- * The share of the quota at which a database counts as almost full. Below this share, there is enough space that a disarmed NOSPACE alarm
- * will not be raised again soon.
+ * The fraction of the quota at which a database counts as almost full. If the database is smaller, a NOSPACE alarm can be disarmed without
+ * being raised again soon.
  */
 export const QUOTA_SHARE_HIGH = 0.8;
 /** How many raft entries a healthy follower may lag behind under write load. etcd refuses proposals above this lag. */
@@ -264,7 +264,7 @@ function compareMembers(members: readonly MemberFacts[]): Comparison {
   const voters = (group: readonly MemberFacts[]): number => group.filter(({ isLearner }) => !isLearner).length;
   const isMajority = (group: readonly MemberFacts[]): boolean => voters(group) * 2 > voters(members);
   const isDifferent = members.some((one) => members.some((other) => differ(one, other)));
-  // Revisions are compared first, because a member that has lost its newest revisions still has the right hash for older ones.
+  // Compare the revisions before the hashes. A member that has lost its newest revisions still has correct hashes for the older revisions.
   const outvoted = members.filter((one) => isMajority(members.filter((other) => revisionsDiffer(one, other))));
   const others = members.filter((member) => !outvoted.includes(member));
   const isInAgreement = (group: readonly MemberFacts[]): boolean =>

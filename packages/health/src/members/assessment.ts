@@ -147,7 +147,7 @@ export interface WayOut {
   manual?: { id: (typeof MANUAL_STEPS)[number]; text: Remedy };
   /** The command to run. `words` are the arguments after `etcd-ops`, and `lead` is the sentence that introduces the command. */
   command?: { lead: LocalizedText; words: string[] };
-  /** The command for the less likely case. */
+  /** A second command, for a less likely cause of the problem. */
   alternative?: { lead: LocalizedText; words: string[] };
   /** The options among which the user must choose. Each has the members on which to stop etcd, and the command to run afterwards. */
   choices?: { stop: string[]; lead: LocalizedText; words: string[] }[];

@@ -47,8 +47,8 @@ export async function chooseBackupMembers(
 }
 
 /**
- * Guesses which side of a split brain was being backed up: the side with the lowest revision at or above the last captured revision. A
- * wrong guess is detected later, when the snapshot's consistency check fails.
+ * In a split brain, guesses which of the separate clusters (sides) was being backed up. Among the sides that have reached the last captured
+ * revision, it chooses the one with the lowest revision. A wrong guess is detected later, when the snapshot's consistency check fails.
  */
 function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);

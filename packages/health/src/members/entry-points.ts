@@ -12,7 +12,7 @@ import { AdvisedError } from './way-out.ts';
 const HANG_MS = 2_000;
 /**
  * The longer timeout for a peer URL, which applies if an etcd of a different cluster responds at one of the endpoints. With the short
- * timeout, a slow majority could be mistaken for frozen, and that other etcd would be backed up instead of the real cluster.
+ * timeout, slow members of the real cluster could be mistaken for frozen. The different cluster would then be backed up instead.
  */
 const HANG_BESIDE_OTHER_MS = 10_000;
 
@@ -58,8 +58,8 @@ export async function findEntryPoints(
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
   ];
-  // Accept a loopback endpoint if its port matches a member that was saved with the backups. A standby daemon has never saved its own
-  // endpoint, so the port is all that can be compared.
+  // Accept a loopback endpoint if its port is that of a member in the backups. Only the port can be compared, because the backups do not
+  // record the endpoint of a standby daemon.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
   const isOfStandby = (url: string): boolean => dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
   const isRecordApplicable =
@@ -95,9 +95,9 @@ export function recordedUrls(members: readonly MemberInfo[], access: EtcdAccess)
 }
 
 /**
- * Returns the connections to former members that have regained a quorum, and whose member list still includes a member that was saved with
- * the backups. That happens if one member was restarted as a cluster of its own while the others were down. `ask` must accept any cluster
- * id.
+ * Finds former members that have regained a quorum, and returns the connections to them. Their member list must still include one of the
+ * members that the backups record. This situation arises if one member was restarted as a cluster of its own while the others were down.
+ * `ask` must accept any cluster id.
  */
 export async function findReturned(
   access: EtcdAccess,
@@ -120,9 +120,9 @@ export async function findReturned(
 }
 
 /**
- * Returns those former members that run again in an outdated cluster, so that they are reported as removed. Their cluster is outdated if
- * the `current` cluster has another id and a higher revision, as after a rebuild. If the `current` cluster has a lower revision, it may
- * only have restarted empty. That case is a split brain, which the user must resolve.
+ * Returns the former members that are running again as an outdated cluster, so that they are reported as removed. Their cluster is outdated
+ * if the `current` cluster has another id and a higher revision, as after a recovery. If the `current` cluster has a lower revision, it may
+ * just have restarted without its data. That case is a split brain, which the user must resolve.
  */
 export function superseded(
   returned: readonly Link[],
@@ -138,9 +138,9 @@ export function superseded(
 }
 
 /**
- * Returns the former members that still run the cluster from before a recovery. The recovery adds a learner to the new cluster as a
- * placeholder for one of these members. It cannot add more, because etcd accepts just one learner. While that placeholder exists, the other
- * former members are probed at their peer URLs, which respond even without a quorum.
+ * Returns the members that a recovery left out, and that still run the old cluster. The new cluster has a placeholder for one of them: a
+ * learner that never starts. It has no placeholders for the others, because etcd accepts just one learner. While the placeholder exists,
+ * the other left-out members are probed at their peer URLs, which respond even without a quorum.
  */
 export async function findLeftOut(
   { former }: RecordedCluster,
@@ -164,8 +164,8 @@ export async function findLeftOut(
 }
 
 /**
- * Returns the voting members that were saved with the backups but are missing from a member list, if they are a majority of the saved
- * voters.
+ * Returns the voting members that the backups record, but that are missing from the given member list. They are returned only if they are a
+ * majority of the recorded voters.
  */
 export function unlistedMajority(recorded: RecordedCluster, list: readonly MemberInfo[]): MemberInfo[] {
   const voters = recordedVoters(recorded);

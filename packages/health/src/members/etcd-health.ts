@@ -44,7 +44,8 @@ export async function askMembers(
 /** Converts an assessment to the summary of etcd's health that `status` shows. */
 export function describeMembers(cluster: Assessment): EtcdHealth {
   const { alarms, facts, advice } = cluster;
-  // The daemon needs only its configured endpoints. Other members may be unreachable from this host by design.
+  // Only the configured endpoints must respond, because the daemon uses no others. Other members may be unreachable from this host by
+  // design.
   const isAllAnswered = facts.endpoints.every(({ failure }) => failure === undefined);
   const relevant = advice.filter(
     ({ problem }) => !['member-unreachable', 'access'].includes(problem) || !isAllAnswered,

@@ -19,7 +19,8 @@ export async function explainSilence(
   const peer = (['listens', 'silent', 'refuses'] as const).find((one) => [...answers.values()].includes(one));
   const isConnected = ids?.includes(id);
   const url = [...answers].find(([, answer]) => answer === 'listens')?.[0];
-  // The other members can stay connected to a frozen member, because its host still accepts TCP data.
+  // Probe for a hang even if the other members are connected to this member. They stay connected to a frozen member, because its host still
+  // accepts TCP data.
   if (isConnected === true && url !== undefined && (await probeHang(url, tls, known.timeoutMs))) {
     return { peer: 'silent', isHanging: true };
   }

@@ -35,8 +35,9 @@ export function mostCurrentFirst<One extends Pick<Link, 'facts'>>(links: readonl
 }
 
 /**
- * Detects a split brain, in which the members form several clusters, called sides. It compares their member lists, because
- * `--force-new-cluster` keeps the cluster id. It sends no request if all members that answer are in `list` and follow one leader.
+ * Detects a split brain, in which the members form several clusters, called sides. It compares the members' member lists instead of their
+ * cluster ids, because `--force-new-cluster` keeps the cluster id. No further request is sent if all responding members are in `list` and
+ * follow one leader.
  */
 export async function findSides(
   links: readonly Link[],
@@ -64,7 +65,10 @@ export async function findSides(
   return sidesOf(confirmed);
 }
 
-/** Groups the members that list each other into sides, without side effects. */
+/**
+ * Groups the members into separate clusters (sides). Members that have each other in their member lists form one side. This function sends
+ * no requests.
+ */
 export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const groups: ListingLink[][] = [];
   for (const link of mostCurrentFirst(links)) {
@@ -125,9 +129,9 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
 }
 
 /**
- * Returns whether an etcd runs at the addresses of a member in another etcd's member list. Two clusters with different ids are a split
- * brain only in that case. A matching peer URL alone is not enough, because unrelated clusters in separate networks often use the same peer
- * URLs.
+ * Returns whether this etcd runs at the addresses of a member in another etcd's member list (`others`). Only then do two clusters with
+ * different ids count as a split brain. A matching peer URL alone is not enough, because unrelated clusters in separate networks often use
+ * the same peer URLs.
  */
 function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
   const own = list.find(({ id }) => id === facts.status!.memberId);

@@ -8,13 +8,13 @@ export interface HashOptions {
   access: EtcdAccess;
   clusterId: bigint;
   signal: AbortSignal | undefined;
-  /** Skips the leader if a majority agrees without it, because all writes wait while the leader hashes. */
+  /** If true, the leader is not asked for its hash when a majority agrees without it. All writes wait while the leader hashes. */
   isMajorityEnough: boolean;
 }
 
 /**
- * The maximum number of attempts. A compaction between two responses makes the hashes incomparable, so hashing is retried at a newer
- * revision.
+ * The maximum number of attempts to hash all members. If etcd compacts between the responses of two members, their hashes cannot be
+ * compared, so hashing is repeated at a newer revision.
  */
 const ROUNDS_MAX = 3;
 
@@ -69,7 +69,10 @@ function hashingOrder(members: readonly MemberFacts[]): MemberFacts[] {
   return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
 }
 
-/** Moves the leader to the end, because all writes wait while it hashes. The order stays if the members' revisions differ. */
+/**
+ * Moves the leader to the end of the hashing order, because all writes wait while it hashes. The order is left unchanged if the members'
+ * revisions differ.
+ */
 function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[] {
   if (ordered.some((one) => ordered.some((other) => revisionsDiffer(one, other)))) return ordered;
   const rank = ({ status, readRevision }: MemberFacts): number =>

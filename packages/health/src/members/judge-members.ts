@@ -40,8 +40,8 @@ function names(members: readonly Member[]): string[] {
 }
 
 /**
- * Returns the members that were down during a recovery, and now run again outside the recovered cluster. Such a recovery is detected by a
- * learner in the member list, which the recovery added as a placeholder (`replacement`).
+ * Returns the members that were down during a recovery, and now run again outside the recovered cluster. A recovery that left members out
+ * is recognised by the placeholder that it added to the member list: a learner that never starts (`replacement`).
  */
 function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
   const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
@@ -58,7 +58,7 @@ function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
   if (quorum !== 'yes') {
     return [{ id: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', facts: { ...counts, members: names(silent) } }];
   }
-  // A member that cannot be reached from here is not down.
+  // A member does not count as down merely because this host cannot reach it.
   const down = voting.filter(({ version, state, hangs }) =>
     state === undefined ? version === undefined : hangs === true || ['lost', 'cut-off', 'unstarted'].includes(state),
   );
@@ -97,7 +97,7 @@ function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
 function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
   if (isQuotaUnknown(etcd)) {
-    // A database that exceeds the default quota without an alarm must have a larger quota.
+    // If a database exceeds etcd's default quota and there is no alarm, the cluster must be configured with a larger quota.
     const share = (databaseBytes(etcd) ?? 0) / DEFAULT_QUOTA_BYTES;
     const isNear = share >= QUOTA_SHARE_HIGH && share <= 1;
     return isNear ? [{ id: 'near-default-quota', facts: { percent: Math.floor(share * 100) } }] : [];

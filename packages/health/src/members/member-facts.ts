@@ -18,7 +18,7 @@ export interface EndpointFacts {
 
 /** One entry of the cluster's member list, with what was observed of that member. */
 export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'isMixed'>> {
-  /** Whether `endpoint` is shared, so that a new connection to it may lead to a different member. */
+  /** Whether `endpoint` serves several members, as a load balancer does, so that a new connection to it may lead to a different member. */
   isShared?: boolean;
   /** The revision of a second linearizable read. It starts only after all members have finished their first read. */
   laterRevision?: number;
@@ -26,7 +26,7 @@ export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'is
   isConnected?: boolean;
   /** For a member without a status: the result of a TCP connection from this host to its peer URL. */
   peer?: PeerAnswer;
-  /** For a member without a status: the etcd at its peer URL belongs to this other cluster. */
+  /** For a member without a status: set if an etcd of another cluster runs at its peer URL. It is the id of that cluster. */
   otherClusterId?: bigint;
   /** For a member without a status: its peer URL accepts a connection, and answers no request. */
   isHanging?: boolean;
@@ -55,7 +55,9 @@ export interface Side {
 
 /** What one side of a split brain has written since the sides diverged. */
 export interface SideWrites {
-  /** The newest revision that all the separate clusters have in common. Unless `isExact` is set, this is only an upper bound. */
+  /**
+   * The newest revision that the separate clusters of a split brain have in common. Unless `isExact` is set, this is only an upper bound.
+   */
   since: number;
   isExact: boolean;
   revisions: number;
@@ -106,7 +108,9 @@ export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
   return one !== other && (isAhead(one, other) || isAhead(other, one));
 }
 
-/** Returns whether the first member has a higher revision than the second at the same raft index. */
+/**
+ * Returns whether the first member is ahead of the second: its first read returned a higher revision than the second member's later read.
+ */
 export function isAhead({ readRevision }: MemberFacts, { laterRevision }: MemberFacts): boolean {
   return laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
 }

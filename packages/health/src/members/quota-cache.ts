@@ -15,8 +15,8 @@ interface Entry {
 }
 
 /**
- * Caches each member's `--quota-backend-bytes`, because reading it downloads all its metrics. A new raft term may mean a restart, and
- * invalidates the entry.
+ * Caches each member's `--quota-backend-bytes`, because reading that setting requires downloading all of the member's metrics. A cached
+ * quota is dropped when the raft term changes, because the member may have restarted with a different quota.
  */
 export class QuotaCache {
   readonly #entries = new Map<string, Entry>();

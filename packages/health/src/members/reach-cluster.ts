@@ -23,7 +23,10 @@ const RECORD_MS = 5_000;
 /** The timeout for a member to respond. A slower member is not used as an endpoint. The value allows for a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
-/** Returns the cluster id and members that were recorded with the backups. Undefined means none, or that the store failed or was slow. */
+/**
+ * Returns the cluster id and members that were recorded with the backups. Returns undefined if none are recorded, or if the store fails or
+ * is too slow.
+ */
 export async function tryReadRecordedCluster(
   store: ObjectStore,
   cluster: string,
@@ -89,8 +92,8 @@ export async function followMajority(
   const access = { ...(await context.etcd.accessOf(spec)), recorded };
   const cluster = await surveyCluster(access, signal, 'auto');
   const { elsewhere, failure } = cluster.facts;
-  // `elsewhere` is a majority that still runs but cannot be queried from here. A snapshot of the configured endpoint would then start a new
-  // backup history from the wrong etcd.
+  // Fail if the majority still runs but cannot be queried from here (`elsewhere`). The configured endpoint has left that majority, so a
+  // snapshot of it would start a new backup history from the wrong etcd.
   if (elsewhere !== undefined && failure !== undefined) throw failure;
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }

@@ -64,8 +64,8 @@ export interface ReaderOptions {
   /** If set, only the configured endpoints are contacted, and missing members are diagnosed only if an endpoint fails. */
   isGivenOnly?: boolean;
   /**
-   * Set for a long-lived reader that polls every few seconds. Each poll of an idle cluster then costs one status request and one read per
-   * member.
+   * Set if this object is kept, and queries the cluster every few seconds. Each poll of an idle cluster then costs only one status request
+   * and one read per member.
    */
   isPolling?: boolean;
   /** Caches the quotas from one query of the cluster to the next. With `false`, the members' settings are not read at all. */
@@ -100,12 +100,12 @@ const HASHED_BYTES_MAX = 100_000_000;
 /** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
 const DIALS_TO_DETECT_BALANCER = 4;
 /**
- * How many connections per member are opened to a load balancer. With this many, a balancer that chooses at random misses a member in only
- * one of 3,000 queries of the cluster.
+ * How many connections per member are opened to a load balancer, in order to reach every member. If the balancer chooses members at random,
+ * this many connections miss a member in only one of 3,000 attempts.
  */
 const DIALS_PER_MEMBER = 8;
 /**
- * How long a polling reader caches the diagnosis of an unresponsive member. A diagnosis is expensive, because it downloads another member's
+ * When polling, how long the diagnosis of an unresponsive member is cached. A diagnosis is expensive, because it downloads another member's
  * metrics.
  */
 const EXPLAINED_MS = 30_000;
@@ -136,7 +136,7 @@ export class MemberReader implements Disposable {
   readonly #byUrl = new Map<string, EtcdMember>();
   /** Endpoints at which several members have answered. */
   readonly #shared = new Set<string>();
-  /** The members that have answered this reader at some time. */
+  /** The ids of the members that have responded at least once since this object was created. */
   readonly #answered = new Set<bigint>();
   readonly #explained = new Map<bigint, { state: string; untilMs: number; explanation: Explanation }>();
   readonly #addresses = new Map<bigint, { state: string; urls: string[] | undefined }>();
@@ -192,8 +192,8 @@ export class MemberReader implements Disposable {
     const answered = new Map<string, Promise<Link>>();
     const ask = async (url: string): Promise<Link> => {
       if (!answered.has(url)) answered.set(url, this.#ask(this.#clientAt(url), call));
-      // Check the cluster id of a cached response too. An etcd of another cluster can have the same member id as the member that it
-      // replaced.
+      // Check the cluster id even for a cached response. The member id does not identify the cluster: an etcd of another cluster can have
+      // the same member id as the member whose address it has taken.
       return rejectOtherCluster(await answered.get(url)!, this.#clusterId);
     };
     const askReturned = (): Promise<Link[]> =>
@@ -243,7 +243,8 @@ export class MemberReader implements Disposable {
       ? await hashMembers(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
       : found;
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
-    // A member that is cut off from the leader still reports alarms that have since been disarmed.
+    // Prefer the alarms of members that served a linearizable read. A member that is cut off from the leader still reports alarms that have
+    // since been disarmed.
     const current = answers.filter(({ readRevision }) => readRevision !== undefined);
     return {
       atMs,
@@ -259,7 +260,9 @@ export class MemberReader implements Disposable {
     };
   }
 
-  /** Returns the member list. It changes only through a raft entry, so a polling reader reuses it until a member applies a new entry. */
+  /**
+   * Returns the member list. The list changes only through a raft entry, so when polling, it is cached until a member applies a new entry.
+   */
   async #list(ordered: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
     const state = ordered
       .map(({ facts: { status } }) => [status?.memberId, status?.raftTerm, status?.raftAppliedIndex])
@@ -335,7 +338,7 @@ export class MemberReader implements Disposable {
       list.map(async (info) => {
         const own = ownClientUrls(info, list);
         const tried = given.filter(({ client }) => isAmong(client.endpoint, own));
-        // When polling, a member that responds at a loopback endpoint does not need a second connection at its own address.
+        // When polling, do not connect to a member's advertised address if the member already responds at a loopback endpoint.
         const enough = this.#options.isPolling === true ? given : tried;
         if (isFollowed && !enough.some((link) => isOf(link, info.id))) {
           const open = usableUrls(own, this.#access).filter(
@@ -419,7 +422,7 @@ export class MemberReader implements Disposable {
    */
   async #readActualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
     const { id, endpoint = '', clientUrls, peerUrls, status, isShared } = member;
-    // A response through a load balancer may show the command-line flags of a different member.
+    // Skip a member behind a load balancer, because the response might show the command-line flags of a different member.
     if (this.#options.quotas === false || isShared === true || this.#listed === undefined) return undefined;
     const { list } = this.#listed;
     const state = [endpoint, clientUrls, peerUrls, status?.raftTerm].join();
@@ -472,7 +475,7 @@ export class MemberReader implements Disposable {
   }
 }
 
-/** Returns information from the recorded member list about a member that returned no status. */
+/** Returns what the member list in the backups says about a member that returned no status. */
 function byRecord(
   member: MemberInfo,
   { recorded, impostors = [] }: EntryPoints,

@@ -11,7 +11,10 @@ export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut
   return advice.find(({ problem }) => problems.includes(problem)) ?? {};
 }
 
-/** Builds the error with which every member action refuses to run during a split brain. Only the user may choose which side to keep. */
+/**
+ * Builds the error with which all commands that change members refuse to run during a split brain. Only the user may choose which of the
+ * separate clusters to keep.
+ */
 export function splitRefusal(sides: readonly Side[]): AdvisedError {
   const wayOut = splitAdvice(sides);
   const { en, zh } = wayOut.message;

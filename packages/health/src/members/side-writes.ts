@@ -3,7 +3,9 @@ import { isEtcdOpsError, keyText, orError, responseTimeout, scanKeyValue } from 
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { SideWrites } from './member-facts.ts';
 
-/** How many past revisions are compared. They are counted back from the current revision of the cluster that is furthest behind. */
+/**
+ * How many past revisions are compared in a split brain. They are counted back from the lowest current revision of the separate clusters.
+ */
 const COMPARED_REVISIONS_MAX = 10_000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 const KEYS_NAMED_MAX = 5;
@@ -40,8 +42,8 @@ export async function readSideWrites(
 }
 
 /**
- * Finds the first revision at which the sides of a split brain differ, without side effects.
- * @param after The revision after which the rows of each side begin. The rows may end before that side's newest revision.
+ * Finds the first revision at which the separate clusters (sides) of a split brain differ. This function sends no requests.
+ * @param after The given changes of each side begin after this revision. They may end before that side's newest revision.
  */
 export function compareSides(
   after: number,

@@ -19,7 +19,7 @@ export function hasVote(member: AssessedMember): boolean {
   return !member.isLearner && (isHealthy(member) || (member.state === 'unreachable' && member.isConnected === true));
 }
 
-/** Counts the voters, and how many more may fail before the quorum is lost. A member whose data has diverged (`sound`) is not healthy. */
+/** Counts the voters, and how many more may fail before the quorum is lost. A member whose data has diverged does not count as healthy. */
 export function countVotes(members: readonly AssessedMember[], quorum: Fact['value']): Votes {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const needed = votesNeeded(voters.length);

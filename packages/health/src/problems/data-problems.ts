@@ -15,8 +15,9 @@ import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
- * An alarm about a suspicious deletion. An alarm that was read from the repository has few fields besides `id` and `pin`. Earlier versions
- * of the restorer service omit `pin` and `command`.
+ * An alarm about a suspicious deletion. `pin` names the record that protects the revision before the deletion from retention. If the alarm
+ * was read from the repository, it has few fields besides `id` and `pin`. Earlier versions of the restorer service omit `pin` and
+ * `command`.
  */
 export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
@@ -24,7 +25,7 @@ export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
   pin?: string;
-  /** Whether the loss happened without starting a new backup history (timeline). In that case, the earlier state is not pinned. */
+  /** True if the loss did not start a new backup history (timeline). The state before the loss is then not protected from retention. */
   isSameTimeline?: boolean;
   /** Whether the loss is unresolved, which means that etcd restarted without the data that it had before the loss. */
   isOpen?: boolean;
@@ -200,7 +201,8 @@ function adviseAfterLoss({
           en: `If the loss was intended, remove the pin that protects that state from deletion: ${say.command('unpin', pin)}.`,
           zh: `若属有意更改，请解除固定：${say.command('unpin', pin)}。`,
         };
-  // Removing the pin cannot be undone, so `unpin` is not offered as the final command, which users may copy without reading.
+  // Do not end the advice with `unpin`, because users may copy the last command without reading. `unpin` lets retention delete the state
+  // before the loss, which cannot be undone.
   if (isOpen) {
     const advice: Remedy = (say) => ({
       en: `${restorable.en} ${end(say).en} Otherwise, restore the earlier state:`,

@@ -10,7 +10,7 @@ interface DiskFacts {
 }
 
 interface SetAsideFacts extends Omit<DiskFacts, 'freeBytes'> {
-  /** Whether the directory holds a backlog that was not found in the backups. Otherwise it holds unusable NATS data. */
+  /** True if the directory holds captured changes that were not found in the backups. False if it holds unusable NATS data. */
   isBacklog?: boolean;
 }
 

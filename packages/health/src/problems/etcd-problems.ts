@@ -56,8 +56,8 @@ const ALERTED_RECOVERY: ProblemTexts = {
 };
 
 /**
- * Defines a kind of problem that is an outage. If an unfinished recovery caused the outage, the advice is to continue that recovery instead
- * of starting another.
+ * Defines a health problem that means that etcd is down. If an unfinished recovery caused the outage, the advice is to continue that
+ * recovery instead of starting another.
  */
 function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
   return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };

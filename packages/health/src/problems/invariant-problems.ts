@@ -118,7 +118,7 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
  * always hold, such as `chain` (the newest state is restorable) or `history` (the backups are of this etcd).
  */
 export const INVARIANT_PROBLEMS = {
-  /** Reports a violated invariant that no other problem explains. */
+  /** Reports a failed health check (invariant) that no other problem explains. */
   'invariant-broken': problemKind<{ invariant: InvariantId }>({
     severity: 'critical',
     page: INVARIANTS_PAGE,

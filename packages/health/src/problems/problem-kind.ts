@@ -38,7 +38,7 @@ export interface ProblemTexts {
    * change.
    */
   message: LocalizedText;
-  /** What to do. Unless there is a `lead`, it ends with a colon, because the command follows. */
+  /** What the user should do. If `lead` is not set, this text ends with a colon, because the suggested command is printed after it. */
   advice: Remedy;
   /**
    * The last sentence of the advice, for a problem whose suggested command is `check`. It ends with a colon, and introduces that command.

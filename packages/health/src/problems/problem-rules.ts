@@ -7,14 +7,14 @@ import type { HealthProblem, ProblemId } from './problem.ts';
  * such as `etcd` (it serves), `chain` (the newest backup is restorable) and `history` (the backups follow this etcd).
  */
 export interface ProblemRule {
-  /** The invariant that is false while this problem lasts. */
+  /** The health check (invariant) that fails as long as this problem lasts. */
   breaks?: InvariantId;
   /**
-   * An invariant that this problem makes false only in some cases. For example, damage may affect just the old backups. If the invariant is
-   * false, this problem is reported as the reason.
+   * A health check (invariant) that this problem fails only in some cases. For example, damage may affect just the old backups. If the
+   * check has failed, this problem is reported as the reason.
    */
   explains?: InvariantId;
-  /** These invariants cannot be reported as true while the problem lasts. */
+  /** The health checks (invariants) that cannot be reported as passed as long as the problem lasts. */
   obscures?: readonly InvariantId[];
   /** How long the alert is pending before it fires. */
   delayMs: number;
@@ -87,7 +87,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE },
   'member-removed': { delayMs: MINUTE },
   'member-behind': { delayMs: REBOOT },
-  // A normal recovery finishes within this delay.
+  // The alert is delayed for longer than a normal recovery takes.
   'recovery-unfinished': { delayMs: 10 * MINUTE },
 
   // Until a user accepts the data loss, a restore refuses to treat the newest backup as the cluster's state.
@@ -97,7 +97,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
-  // After an outage of all hosts, every standby's record has expired. The delay gives the standbys time to boot, in any order.
+  // After an outage of all hosts, the heartbeat record of every standby daemon has expired. The delay gives the standbys time to boot, in
+  // any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
   // The delay leaves time to copy new certificates or keys to one machine after another.
   'machine-unable': { per: 'host', delayMs: MINUTE },
@@ -172,7 +173,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'nats-set-aside': { per: 'host', delayMs: 0 },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
   'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },
-  // A running defragmentation uses the disk space only temporarily.
+  // The alert is delayed, because a running defragmentation uses extra disk space only temporarily.
   'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE },
 
   'store-is-local': { delayMs: MINUTE },

@@ -11,7 +11,7 @@ import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
 
 /** All kinds of problems. Among problems of the same severity, a kind that is listed earlier is more urgent. */
 const KINDS = {
-  // A full disk comes first, because it may be why etcd is down.
+  // A full disk is listed first, because it may be the reason why etcd is down.
   'disk-full': DISK_PROBLEMS['disk-full'],
   ...ETCD_PROBLEMS,
   ...RECOVERY_PROBLEMS,

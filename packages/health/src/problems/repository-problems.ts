@@ -11,7 +11,7 @@ const PROVE = ['verify', '--prove', '--newest', '--record'];
 
 /** A check of `etcd-ops check` that did not pass. This data is never sent to another process, so it can contain ready-made texts. */
 interface Probe {
-  /** The id of the finding. */
+  /** The id of the check that did not pass, such as `etcd.quorum`. */
   check: string;
   message: LocalizedText;
   remedy: Remedy;
@@ -183,7 +183,8 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   /**
-   * `after` and `before` are the revisions on either side of the newest gap. `timeline` is absent if the gap is in the current timeline.
+   * Revisions are missing from the backups. `after` and `before` are the revisions on either side of the newest gap. `timeline` is set only
+   * if that gap is in one of the cluster's earlier histories.
    */
   gap: problemKind<{ count: number; timeline?: number; after: number; before?: number | undefined }>({
     severity: 'warning',

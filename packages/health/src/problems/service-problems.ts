@@ -161,8 +161,8 @@ export const SERVICE_PROBLEMS = {
   }),
 
   /**
-   * The error is in the field `reason`, because an error in `failure` would be treated as a fault of etcd or the store. Neither is at fault
-   * here: the same work succeeds on another machine.
+   * A machine cannot do its work. The error is in the field `reason`, because an error in `failure` would be treated as a fault of etcd or
+   * the store. Neither is at fault here: the same work succeeds on another machine.
    */
   'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
     severity: 'warning',
@@ -212,7 +212,7 @@ export const SERVICE_PROBLEMS = {
           },
   }),
 
-  /** `storeFlags` is empty if no running restorer knows the address of the store. */
+  /** `storeFlags` has the flags that connect to the backup store. It is empty if no running restorer service knows the store's address. */
   'nats-empty': problemKind<{ storeFlags: string[] }>({
     severity: 'critical',
     page: 'fleet.md#nats-is-lost',
@@ -226,7 +226,7 @@ export const SERVICE_PROBLEMS = {
           en: 'NATS has no data of this fleet (the clusters that etcd-ops backs up), so new changes are not backed up.',
           zh: 'NATS 中没有该多集群部署的数据，因此新的变更没有备份。',
         },
-        // A server that starts on a full disk cannot load its streams, and looks empty.
+        // The advice mentions disk space, because a NATS server that starts on a full disk cannot load its streams, and so looks empty.
         advice: withNatsDiskAdvice({
           en: `The existing backups can be restored without NATS. Run \`etcd-ops apply\` with the fleet's file again. Without that file, rebuild the fleet from its store${store.en}; add --replicas 3 for three NATS nodes:`,
           zh: `已保存的备份不依赖 NATS。请用集群配置文件重新执行 \`etcd-ops apply\`。若没有该文件，可从存储${store.zh}重建；三节点 NATS 请加上 --replicas 3：`,

@@ -76,7 +76,10 @@ export const UPKEEP_PROBLEMS = {
     }),
   }),
 
-  /** `reader` names the job that blocks the deletion. If it is absent, garbage collection has not run. */
+  /**
+   * Old backups are not being deleted. `reader` names the job that blocks their deletion by reading them. If it is absent, garbage
+   * collection has not run.
+   */
   'retention-stands': problemKind<{ reader?: string }>({
     severity: 'warning',
     page: 'retention.md#what-is-kept',

@@ -26,14 +26,17 @@ const recordSchema = z.object({
   step: z.enum([...STEP_NAMES, 'done']),
   /** The initial cluster token of the new cluster. */
   token,
-  /** The old data is kept as `member.lost-<keptAs>`. A recovery that replaces an unfinished one inherits this value. */
+  /** The old data is kept as `member.lost-<keptAs>`. If a new recovery supersedes an unfinished recovery, it reuses this value. */
   keptAs: token,
   /** The id of the cluster that is replaced, in hex. */
   previousId: clusterId.optional(),
   members,
   /** The members that were left out. */
   absent: members,
-  /** The state that is restored. It is saved because `--time 10m` would mean a later state when the recovery is resumed. */
+  /**
+   * The revision and history (timeline) being restored. They are saved because `--time 10m` would select a later revision when the recovery
+   * is resumed.
+   */
   state: z.object({ timeline: z.int(), revision: z.int() }).optional(),
   /** The bumped revision at which the new cluster starts. */
   raisedTo: z.int().optional(),

@@ -17,8 +17,8 @@ export const MESSAGE_LENGTH_MAX = 400;
 const ALARMS_MAX = 5;
 
 /**
- * Returns the report of a cluster from an answer to `etcdops.status`.
- * @param pins The ids of the pins in its repository, if that was read.
+ * Extracts a cluster's health report from the response to an `etcdops.status` request.
+ * @param pins The ids of the pins (revisions protected from deletion) in the cluster's repository, if the repository was read.
  */
 export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
@@ -69,8 +69,8 @@ export function buildReport(parts: ReportParts): ClusterReport {
 }
 
 /**
- * Returns the deletion alarms that are still open. An alarm clears when the deleted keys exist again, or when the pin that protects the
- * state before the deletion has expired.
+ * Returns the deletion alarms that are still active. An alarm clears when the deleted keys exist again. It also clears when its pin
+ * expires, which is the record that protects the revision before the deletion from retention.
  */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
@@ -110,7 +110,7 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['
   };
 }
 
-/** Returns a finished task without most of its summary. */
+/** Converts a finished task to the short form for a cluster's report, which omits most of the task's result details. */
 export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): ClusterReport['last'][string] {
   const { bytes, revision, plainBytes } = summary;
   const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
@@ -145,9 +145,9 @@ interface ProofSummary {
 }
 
 /**
- * Picks the test restore result (`proof`) to report from the last verify task, `done`. A failed test restore takes priority. Otherwise the
+ * Picks which test restore result (`proof`) of the last verify task, `done`, to report. A failed test restore takes priority. Otherwise the
  * newest result since the cluster was last restored is used, because earlier results are about a different history. The verdict `open`
- * means not yet compared with etcd. A task that only read the backups has no such result.
+ * means that the restored data has not been compared with etcd yet. A task that only read the backups has no test restore result.
  */
 export function lastProof(
   done: LastDone | undefined,
@@ -164,8 +164,8 @@ export function lastProof(
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;
-  // The newest backups often cannot be compared with etcd yet. In that case, report the newest verified revision of an earlier backup
-  // chain.
+  // The newest backups often cannot be compared with etcd yet. In that case, report the newest revision that was verified by the test
+  // restore of an earlier full snapshot and its deltas.
   const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
   const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {

@@ -16,11 +16,11 @@ export interface StateOfCluster {
 }
 
 /**
- * Reduces a cluster's health problems to one state. The result is the earliest entry of `CLUSTER_STATES` that any problem maps to, or
- * `fine` if there is none.
+ * Reduces a cluster's health problems to one state. Each problem may map to an entry of `CLUSTER_STATES`. The result is the first such
+ * entry in that list, or `fine` if there is none.
  *
- * It uses only the problems that the running services report, and ignores those found in the repository. The repository shows even an
- * intended mass deletion as a problem for days, which would block programs that wait for the state `fine`.
+ * Only the problems that the running services report are used. Those found in the repository are ignored, because the repository shows even
+ * an intended mass deletion as a problem for days. That would block programs that wait for the state `fine`.
  */
 export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;

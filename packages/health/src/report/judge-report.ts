@@ -27,8 +27,8 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
 export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): EtcdFacts | undefined {
   const { etcd, watching, failure } = capture ?? {};
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
-  // An unhealthy cluster is polled at least every 20 s. So a status that shows unhealthy members is newer than the capture's failure, or is
-  // about to be refreshed.
+  // A status that shows unhealthy members can be used even after the capture has lost its connection. An unhealthy cluster is polled at
+  // least every 20 s, so such a status is newer than the lost connection, or is about to be refreshed.
   const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
   const isLost =
     watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
@@ -128,7 +128,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   if (schedules.deltaPeriodMs === 0) {
     if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
   } else if (storedMs !== undefined) {
-    // A lagging capture uploads its deltas on time, but they contain old changes.
+    // Allow for a watch that lags behind etcd. Its deltas are uploaded on time, but they contain old changes.
     const sinceMs = Math.min(storedMs, nowMs - (capture?.lagMs ?? 0));
     if (nowMs - sinceMs > unstoredLimitMs(schedules.deltaPeriodMs)) {
       return [{ id: 'not-stored', since: new Date(sinceMs).toISOString(), facts }];

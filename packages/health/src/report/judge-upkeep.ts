@@ -48,7 +48,10 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   return since === undefined ? [] : [{ id: 'retention-stands', since, facts: {} }];
 }
 
-/** Reports destinations whose copy is overdue. Those with a recorded failure are skipped, because that failure is reported instead. */
+/**
+ * Reports the secondary stores to which copying is overdue. A store with a recorded copy failure is skipped, because that failure is
+ * reported instead.
+ */
 function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { destinations = [], failures } = report;
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
@@ -68,9 +71,9 @@ function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: numb
 }
 
 /**
- * Estimates when the first full snapshot after `time` was uploaded, at the latest. Returns Infinity if there is no such snapshot. The
- * report has only the newest full snapshot, so the times of earlier snapshots come from the schedule: each one finishes before the next is
- * due.
+ * Returns the latest time at which the first full snapshot after `time` can have been uploaded, or Infinity if there is no such snapshot.
+ * The report has only the newest full snapshot, so the times of earlier snapshots are estimated from the schedule. Each snapshot is assumed
+ * to finish before the next is due.
  */
 function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: string | undefined): number {
   const full = last['full'];
@@ -87,7 +90,7 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
-  // A delta that contains only leases does not end an idle period.
+  // A delta that contains only lease records and no key changes means that etcd is still idle.
   if (delta.plainBytes === 0) return msOf(delta.at);
   return Math.min(msOf(delta.at), Math.max(msOf(time), msOf(capture.idle?.until)) + schedules.deltaPeriodMs);
 }

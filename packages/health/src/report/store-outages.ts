@@ -24,9 +24,9 @@ export function serverOf({ store }: Pick<ClusterReport, 'store'>): string {
 }
 
 /**
- * If one cluster's backup found a storage server down, sets `storeOutage` in the reports of all clusters that use that server. The other
- * clusters' tasks may still be queued, and would otherwise be late without any error to explain why. The outage ends when a later backup to
- * that server succeeds.
+ * If one cluster's backup found a storage server down, sets `storeOutage` in the reports of all clusters that use that server. The tasks of
+ * the other clusters may still be queued. Without this field, their backups would be reported as late without a reason. The outage ends
+ * when a later backup to that server succeeds.
  */
 export function withStoreOutages(reports: readonly ClusterReport[]): ClusterReport[] {
   const outages = new Map([...Map.groupBy(reports, serverOf)].map(([server, all]) => [server, findOutage(all)]));
