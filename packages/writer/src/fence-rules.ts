@@ -1,6 +1,6 @@
 /**
- * Every transition of both fences. The rules are pure: a caller collects evidence, looks up the rule, and saves the new state.
- * `index.ts` explains the two fences and their states.
+ * The rules that decide when a daemon or fleet (a writer) is fenced, that is, blocked from writing to a repository. The rules are pure: a
+ * caller collects evidence, looks up the rule, and saves the new state. `index.ts` explains the two kinds of fence and their states.
  */
 import type { HistoryOutcome } from '@etcd-ops/etcd-client';
 import { ORIGINAL_BOOT_MS } from './evidence/possible-original.ts';
@@ -8,45 +8,68 @@ import { ORIGINAL_BOOT_MS } from './evidence/possible-original.ts';
 /** Where a fence is saved: as a `file` in the daemon's state directory, or as a `record` in the repository. */
 export type FenceKind = 'file' | 'record';
 export type FenceState = 'free' | 'fenced' | 'disputing';
-/** `cloned`: another process writes under this writer id. `diverged`: another writer backs up a different history. */
+/**
+ * Why a daemon or fleet is blocked from writing. `cloned`: another process writes under its id. `diverged`: another daemon or fleet backs
+ * up a different history.
+ */
 export type FenceReason = 'cloned' | 'diverged';
 
-/** What a caller has observed. An absent field is unknown, and is never a reason to begin or end a fence. */
+/** What a caller has observed. An absent field is unknown, and is never a reason to block or unblock writes. */
 export interface FenceEvidence {
-  /** Whether the local etcd has the same changes as the backups at their last revision, by one comparison (`compareStoredEnd`). */
+  /**
+   * Whether the local etcd has the same changes as the backups at the last backed-up revision. This is the result of a single comparison
+   * (`compareStoredEnd`).
+   */
   rows?: HistoryOutcome | undefined;
-  /** Whether the other writer backs up the local etcd, as confirmed over several of its renewals (`DivergenceCheck`). */
+  /**
+   * Whether the competing daemon or fleet backs up the local etcd. This is confirmed over several renewals of its lease
+   * (`DivergenceCheck`).
+   */
   history?: HistoryOutcome | undefined;
-  /** The local etcd has changes that the other writer captured later, or both writers use the same address on one machine. */
+  /**
+   * True if the competing daemon or fleet is known to back up the local etcd. Either the local etcd has changes that it captured after the
+   * conflict began, or both use the same etcd address on one machine.
+   */
   isKnownSameCluster?: boolean;
-  /** The local etcd has a different cluster id than the fence names. A fence file that `WriterFence` has set names none. */
+  /**
+   * True if the cluster id of the local etcd has changed since this host was fenced. It is never true for a fence file that `WriterFence`
+   * has created, because such a file records no cluster id.
+   */
   isEtcdReplaced?: boolean;
 
-  /** Another process has renewed the lease under this writer id. */
+  /** Another process has renewed the lease under this daemon's id. */
   isIdInUse?: boolean;
-  /** The other writer renews its lease on time. */
+  /** The competing daemon or fleet renews its lease on time. */
   isOtherActive?: boolean;
   /** The last lease in the repository has ended or expired. */
   isLeaseVacant?: boolean;
-  /** The user has removed the cluster from the other writer, for example by deleting its `EtcdBackup`. */
+  /** The user has removed the cluster from the competing daemon or fleet, for example by deleting its `EtcdBackup`. */
   isOtherRemoved?: boolean;
-  /** The other writer backs up a single-member etcd on the loopback address of a different host, and this host was the writer before it. */
+  /**
+   * This host was active until a daemon on another host took over, and that daemon backs up a single-member etcd on its own loopback
+   * address.
+   */
   isDisplacedByOtherEtcd?: boolean;
 
   /** The user has lifted this fence. */
   isLiftedByUser?: boolean;
-  /** The user has settled a dispute against the timeline at the end of the backups. */
+  /** Two hosts had diverged histories, and the user has rejected the history (timeline) that the newest backups belong to. */
   isTimelineRejected?: boolean;
 
-  /** The fence file, and the time since the last renewal of any lease. Only the periodic review reads these. */
+  /**
+   * The content of the fence file, and the time since any lease was last renewed. Only the periodic check in `fence-review.ts` sets this.
+   */
   saved?: { reason: FenceReason; isProven: boolean; otherSilentMs: number; isOtherOnLoopback: boolean };
-  /** The fence file does not name the cluster id of a diverged etcd yet, or there is no file. */
+  /** True if there is no fence file, or if the file does not yet record the cluster id of a diverged etcd. */
   isDivergenceNew?: boolean;
-  /** This host was the writer before the other one, and the local etcd contradicts the backups. */
+  /** This host was active until another daemon took over, and the local etcd differs from the backups. */
   isDisplaced?: boolean;
-  /** The user has settled an earlier dispute against the timeline that this host wrote. */
+  /** In an earlier conflict between two diverged histories, the user has rejected the history that this host wrote. */
   hasLostEarlierDispute?: boolean;
-  /** A dispute is `obsolete` if the histories agree or the disputed timeline has ended. The user settles it with `unpin`. */
+  /**
+   * The state of a dispute, in which two hosts have diverged histories and the user must choose one with `unpin`. It is `obsolete` if the
+   * histories turn out to be equal, or if a newer backup history (timeline) has replaced the disputed one.
+   */
   dispute?: 'open' | 'obsolete' | 'lost' | 'won';
 }
 
@@ -59,52 +82,62 @@ export interface FenceRule {
   when: (evidence: FenceEvidence) => boolean | undefined;
   first?: FenceStep;
   to: FenceState;
-  /** The reason to save in a fence file. Without it, the saved reason stays. */
+  /** The reason to save in the fence file. If it is absent, the file keeps its current reason. */
   reason?: FenceReason;
 }
 
-/** A single-member etcd on loopback is cloned together with its host, so a clone allows for a slow reboot of the original host. */
+/**
+ * How long a clone waits for a slow reboot of its original host, if the backed-up etcd is a single member on loopback. Such an etcd is
+ * cloned together with its host.
+ */
 const SLOW_REBOOT_MS = 900_000;
 
-/** The first rule that applies wins. If none applies, the state stays. */
+/** The rules are tried in order, and the first one that matches is applied. If none matches, the state is unchanged. */
 const RULES: readonly FenceRule[] = [
-  // The user can always end a fence. For a record, that is `cluster edit --set takeOver=ID`. For a file, it is the deletion of the file,
-  // which takes effect by itself.
+  // The user can always lift a fence. A fence record is lifted with `cluster edit --set takeOver=ID`. A fence file is lifted by simply
+  // deleting the file.
   { kind: 'both', from: ['fenced', 'disputing'], when: (seen) => seen.isLiftedByUser, to: 'free' },
-  // Removing the cluster from the other writer confirms a move between fleets. A standby is not the target of such a move.
+  // By removing the cluster from the other writer, the user confirms that the cluster moves to this fleet. The rule does not apply to fence
+  // files, because a cluster is never moved to a standby in this way.
   { kind: 'record', from: ['free', 'fenced'], when: (seen) => seen.isOtherRemoved, to: 'free' },
 
-  // A fence is evidence against one etcd cluster, so it ends when that cluster is replaced: a standby must be able to take over after a
-  // restore. A fence record stays while the other writer is active, or each repeated recovery drill would be unfenced for a while.
+  // A host is fenced because of one particular etcd cluster, so the fence is lifted when that cluster is replaced. This lets a standby take
+  // over after a restore. The exception is a fence record while the other writer is active. Without this exception, a recovery drill would
+  // be unfenced for a while each time it restores its cluster again.
   { kind: 'record', from: ['fenced'], when: (seen) => seen.isEtcdReplaced && seen.isOtherActive, to: 'fenced' },
   { kind: 'both', from: ['fenced', 'disputing'], when: (seen) => seen.isEtcdReplaced, to: 'free' },
 
-  // Both writers back up the same etcd. The other writer has then continued this host's backups, and has not displaced it.
+  // If both writers back up the same etcd, no fence is needed. The other writer has simply continued this host's backups, so this host
+  // forgets that it was active before.
   { kind: 'both', from: ['free', 'fenced'], when: isSameCluster, first: 'forget-own-writes', to: 'free' },
-  // A writer that has stopped confirms nothing, so one comparison must suffice. A fence file has a stricter rule at the end.
+  // If the other writer has stopped, it sends no more reports that could confirm a match. One comparison of etcd with the backups is then
+  // enough to lift a fence record. Fence files have a stricter rule, at the end of this list.
   { kind: 'record', from: ['fenced'], when: matchesStoppedWriter, to: 'free' },
 
-  // The histories have diverged. That suffices for a fence record, even if a revision bump has left no changes to compare, which is
-  // usual in a recovery drill. A standby exists to take over, so it is fenced only if its etcd also contradicts the backups.
+  // These rules apply if the histories have diverged. A fence record is then always created, even if a revision bump has left no changes to
+  // compare, as is usual in a recovery drill. A standby must be able to take over, so it gets a fence file only if its etcd's changes also
+  // differ from the backups.
   { kind: 'record', from: ['free'], when: (seen) => seen.history === 'other', to: 'fenced' },
   { kind: 'file', from: ['free', 'fenced'], when: isNewlyContradicted, to: 'fenced', reason: 'diverged' },
   { kind: 'file', from: ['disputing'], when: isNewlyContradicted, to: 'disputing', reason: 'diverged' },
 
-  // Only a fence file detects a clone with the same writer id, because the processes of a fleet share their id by design.
+  // Fence a clone, which is detected by a second process that uses the same writer id. This works only for a single daemon, because the
+  // processes of a fleet share their id by design.
   { kind: 'file', from: ['free'], when: (seen) => seen.isIdInUse, to: 'fenced', reason: 'cloned' },
 
-  // Only a fence file leads to a dispute, because the separate backups of the displaced host need a state directory of their own.
-  // The loser of a dispute also looks displaced, and must not open the next one.
+  // In a dispute, the host that was active before is backed up separately until the user chooses one of the two histories. This needs a
+  // state directory, so it is possible only with a fence file. A host whose history the user has rejected also looks as if it was replaced,
+  // and must not open another dispute.
   { kind: 'file', from: ['fenced'], when: isDisplacedLoser, first: 'forget-own-writes', to: 'fenced' },
   { kind: 'file', from: ['fenced'], when: (seen) => seen.isDisplaced, first: 'open-dispute', to: 'disputing' },
   { kind: 'file', from: ['disputing'], when: isObsolete, first: 'withdraw-dispute', to: 'fenced' },
   { kind: 'file', from: ['disputing'], when: isLost, first: 'forget-own-writes', to: 'fenced', reason: 'diverged' },
   { kind: 'file', from: ['disputing'], when: isWonAndVacant, first: 'prepare-to-resume', to: 'free' },
-  // The active daemon fences itself when the user settles a dispute against its history.
+  // The active daemon fences itself if the user has chosen the other host's history.
   { kind: 'file', from: ['free'], when: backsUpRejectedHistory, to: 'fenced', reason: 'diverged' },
 
-  // A fence file also expires, because the other host may be gone for good, as after a VM was moved. It never expires while the
-  // local etcd contradicts the backups, or after the user has rejected their timeline.
+  // A fence file also expires, because the other host may be gone for good, as after a VM was moved. The file never expires while the local
+  // etcd differs from the backups, or if the user has rejected the history of the newest backups.
   { kind: 'file', from: ['fenced'], when: (seen) => seen.rows === 'other' || seen.isTimelineRejected, to: 'fenced' },
   { kind: 'file', from: ['fenced'], when: hasExpired, to: 'free' },
 ];
@@ -125,8 +158,9 @@ function matchesStoppedWriter({ rows, isOtherActive }: FenceEvidence): boolean {
 }
 
 /**
- * An etcd on the loopback address of another host cannot be the local one. So a displaced host does not wait for `DivergenceCheck`,
- * because meanwhile a restore would use the other cluster's backups without asking.
+ * Returns whether the local etcd has newly been found to differ from the backups. Normally `DivergenceCheck` must confirm that. No
+ * confirmation is needed if this host was replaced by a daemon that backs up an etcd on another host's loopback address, because that
+ * cannot be the local etcd. Waiting would be harmful: in the meantime, a restore would use the other cluster's backups without asking.
  */
 function isNewlyContradicted({ isDivergenceNew, rows, history, isDisplacedByOtherEtcd }: FenceEvidence): boolean {
   return isDivergenceNew === true && rows === 'other' && (history === 'other' || isDisplacedByOtherEtcd === true);
@@ -144,7 +178,7 @@ function isLost({ dispute }: FenceEvidence): boolean {
   return dispute === 'lost';
 }
 
-/** The winner waits until the loser has stopped writing. */
+/** Returns whether the user has chosen this host's history, and the other host has stopped writing. */
 function isWonAndVacant({ dispute, isLeaseVacant }: FenceEvidence): boolean {
   return dispute === 'won' && isLeaseVacant === true;
 }
@@ -153,7 +187,9 @@ function backsUpRejectedHistory({ isTimelineRejected, rows }: FenceEvidence): bo
   return isTimelineRejected === true && (rows === 'same' || rows === 'unknown');
 }
 
-/** Version 0.6 also fenced on a mere suspicion, and such an unproven fence expires at once. */
+/**
+ * Returns whether a fence file has expired. Version 0.6 also created the file on an unconfirmed suspicion, and such a file expires at once.
+ */
 function hasExpired({ saved, rows }: FenceEvidence): boolean {
   if (saved === undefined) return false;
   if (!saved.isProven) return true;

@@ -7,13 +7,13 @@ export type EtcdSample = Pick<ResponseHeader, 'clusterId' | 'revision' | 'raftTe
 type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
 
 /**
- * The number of polls between two comparisons with the backups, once a standby is known to use the same etcd cluster as the active writer.
- * Comparisons are rare because each one lists the repository.
+ * How many polls a standby lets pass between two comparisons of its etcd with the backups, once it is known to use the same etcd cluster as
+ * the active daemon. Comparisons are rare because each one lists the repository.
  */
 const RECHECK_POLLS = 180;
 /**
- * How many distinct reports from the active daemon are needed to confirm that the histories have diverged. Two are not enough, because even
- * the second report may have been written before this host noticed the difference.
+ * How many distinct reports from the active daemon are needed to confirm that its etcd and the local etcd have diverged. Two are not
+ * enough, because even the second report may have been written before this host noticed the difference.
  */
 const REPORTS_TO_CONFIRM = 3;
 
@@ -29,8 +29,8 @@ export class DivergenceCheck {
   #series: { first: EtcdSample; now: EtcdSample; timeline?: number } | undefined;
   #last: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
   /**
-   * What the active writer has reported since the first difference was seen. `answers` has the times at which its etcd answered, and `ends`
-   * has the last uploaded revisions.
+   * What the active daemon has reported since the local etcd was first seen to differ from the backups. `answers` has the times at which
+   * that daemon's etcd responded, and `ends` has the last revisions that it uploaded.
    */
   #suspicion = { answers: new Set<string>(), ends: new Set<number>() };
 
@@ -57,18 +57,21 @@ export class DivergenceCheck {
     return this.#last.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
   }
 
-  /** Decides whether the active writer backs up the local etcd. The writer's record MUST have been read after the last sample. */
+  /**
+   * Decides whether the active daemon or fleet backs up the local etcd. Its status record MUST have been read after the last call of
+   * `note`.
+   */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
     // If the active daemon has started a new backup history (timeline), the last backed-up revision belongs to the previous history. That
     // revision says nothing about the etcd that the daemon backs up now.
     let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
-    // If the local etcd was restored with a revision bump, it has no changes to compare with the backups. The divergence can then be seen
-    // from the revisions: the active writer's etcd stays behind the local etcd.
+    // If the local etcd was restored with a revision bump, its history is compacted, so its changes cannot be compared with the backups.
+    // Compare the revisions instead: if the active daemon's etcd stays behind the local etcd, the two have diverged.
     if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
-    // A clone also has all changes from before it was cloned, so those changes prove nothing. The verdict `same` needs a matching change
-    // that was made while this check was sampling the local etcd.
+    // A matching old change does not show that the local etcd is the one being backed up, because a clone also has all changes from before
+    // it was cloned. The verdict `same` needs a matching change that was made while this check was sampling the local etcd.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);
     const hasLasted =
       end?.rows === 'other' && this.#last?.end?.rows === 'other' && this.#last.end.timeline === end.timeline;
@@ -77,8 +80,8 @@ export class DivergenceCheck {
     // Ignore the time 0, which a daemon reports if it has not reached etcd since it started.
     if (answers.size < REPORTS_TO_CONFIRM && Date.parse(seenAt) !== 0) answers.add(seenAt);
     if (ends.size < REPORTS_TO_CONFIRM && end !== undefined) ends.add(end.revision);
-    // New deltas alone do not show that the writer's etcd is still running, because they may be a backlog from before a restore. So at
-    // least two answers from that etcd are required.
+    // Require at least two responses from the active daemon's etcd. New deltas alone do not show that this etcd is still running, because
+    // they may contain changes that were captured before a restore and uploaded late.
     const isProven = answers.size > 1 && Math.max(answers.size, ends.size) >= REPORTS_TO_CONFIRM;
     this.#last = { polls: 0, seenAt, end, verdict: isSame ? 'same' : isProven ? 'other' : 'unknown' };
     return this.#last.verdict;

@@ -18,7 +18,7 @@ export interface StoredEnd {
 
 const TIMEOUT_MS = 5_000;
 
-/** Returns whether the cluster id of the local etcd has changed since this host was fenced. */
+/** Returns whether the cluster id of the local etcd has changed since this host was fenced (blocked from writing to the repository). */
 export function isEtcdReplaced(
   fence: { clusterId?: string | undefined },
   now: Pick<StoredEnd, 'clusterId'> | undefined,
@@ -27,8 +27,8 @@ export function isEtcdReplaced(
 }
 
 /**
- * Compares the last backed-up revision with a member of etcd, by default one at the configured endpoints. It needs no decryption key, and
- * returns undefined if the newest timeline has no backups yet.
+ * Compares the changes of the last backed-up revision with that revision in an etcd member, by default a member at the configured
+ * endpoints. It needs no decryption key. Returns undefined if the cluster's newest history (timeline) has no backups yet.
  * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
  */
 export async function compareStoredEnd(

@@ -21,8 +21,8 @@ type FindLack = (host: HandoverHost, isWatching: boolean) => Promise<Lack | unde
 
 const TIMEOUT_MS = 5_000;
 /**
- * The maximum age of a usable standby record, as a share of its TTL. A standby renews its record after 0.3 of the TTL, so an older record
- * may belong to a failed host.
+ * A standby's heartbeat record is used only if its age is below this fraction of its TTL. A standby renews its record after 0.3 of the TTL,
+ * so an older record may belong to a failed host.
  */
 const FRESH_SHARE = 0.4;
 
@@ -37,8 +37,8 @@ export class Handover {
   readonly #options: HandoverHost & { writers: WriterPoll };
   readonly #findLack: FindLack;
   /**
-   * When this host became unable to capture changes, by the store's clock. It is estimated as the modification time of the standby record
-   * that was the newest at that time.
+   * When this host became unable to capture changes, by the store's clock. The estimate is the modification time of the newest standby
+   * heartbeat record that was in the store when the fault was noticed.
    */
   #sinceMs: number | undefined;
 
@@ -48,8 +48,8 @@ export class Handover {
   }
 
   /**
-   * While no daemon is active, returns another standby that is better suited to become active than this one. Having less than the reserved
-   * disk space (`reserve`) makes this host less suited only if it has already handed over once.
+   * While no daemon is active, returns another standby that is better suited to become active than this one. If this host merely has less
+   * than the reserved disk space, it counts as less suited only if it has already handed over the active role once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
     const [able] = await this.#readAble(false);
@@ -57,9 +57,9 @@ export class Handover {
   }
 
   /**
-   * Returns the standby to which the active daemon should hand over. The active daemon must have had the same fault in two polls. If the
-   * fault is an unreachable etcd, etcd may be down for all hosts. In that case, the standby must have confirmed its ability to capture
-   * changes in a report that is newer than the fault.
+   * Returns the standby to which the active daemon should hand over. A handover requires that the active daemon has had the same fault in
+   * two polls. If the fault is an unreachable etcd, etcd may be down for all hosts. In that case, the standby must also have reported,
+   * after the fault began, that it can capture changes.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
     const [sinceMs, before] = [this.#sinceMs, this.lack];

@@ -23,7 +23,10 @@ export interface LastWriterOptions {
   cluster: { name: string };
   writers: WriterPoll;
   fenceFiles: FenceFiles;
-  /** The writer id that this host's private NATS gives its daemon, or an empty string if the id is unknown. */
+  /**
+   * The id under which this host's daemon writes to the repository, or an empty string if unknown. The id comes from the daemon's embedded
+   * NATS server.
+   */
   own: string;
   clock: Clock;
   signal: AbortSignal;
@@ -32,9 +35,9 @@ export interface LastWriterOptions {
 type LastWriter = Required<Situation>['lastWriter'];
 
 /**
- * Timeouts for listing the writer records. `first` is short, because capture cannot start until the initial listing has ended. `later` is
- * shorter than the time that standbys wait before a failover, because a request may keep hanging after the store has recovered from an
- * outage.
+ * Timeouts for listing the daemons' status records in the store. `first` is short, because capturing changes cannot start until the first
+ * listing has ended. `later` applies to all further listings. A request may keep hanging after the store has recovered from an outage, so
+ * `later` must expire before the standbys fail over.
  */
 const TIMEOUT_MS = { first: 3_000, later: 20_000 };
 /**
@@ -45,7 +48,7 @@ const OPENING_MS = 1_000;
 
 /** Finds out whether this host is the one that most recently wrote to the repository. The check works while etcd is down. */
 export class LastWriterCheck {
-  /** Why the last result was `unconfirmed`. */
+  /** If the last result was `unconfirmed`, the error that prevented the store from confirming that this host wrote last. */
   doubt: EtcdOpsError | undefined;
   readonly #options: LastWriterOptions;
   #last: LastWriter | undefined;
@@ -62,9 +65,9 @@ export class LastWriterCheck {
   }
 
   /**
-   * Marks the writer record of a crashed daemon as ended, after its backlog has been uploaded. Otherwise restores would keep warning that
-   * this host may have changes that are not uploaded. The renewal count in the record is unchanged. The method does nothing if a running
-   * process may still renew the record.
+   * Marks the status record of a crashed daemon as ended, after the changes that it captured have been uploaded. Otherwise restores would
+   * keep warning that this host may have changes that are not uploaded. The renewal count in the record is unchanged. The method does
+   * nothing if a running process may still renew the record.
    */
   async endRecord(): Promise<void> {
     const [{ writers, signal }, own] = [this.#options, this.#own];
@@ -114,8 +117,8 @@ export class LastWriterCheck {
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
     const isRenamed = mine.record.host !== hostname();
     if (!isRenamed && hasEnded(mine)) return 'this';
-    // A missed renewal of the lease shows that its daemon crashed only if the store accepts writes, so test a write. If the store rejects
-    // writes, that daemon may still be running, and this host may be a clone of its host.
+    // A daemon that has not renewed its lease may have crashed, or the store may be rejecting writes. Test a write to find out which. If
+    // the store rejects writes, that daemon may still be running, and this host may be a clone of its host.
     if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
       await probeWriting(
         await writers.openStore(),
@@ -129,7 +132,7 @@ export class LastWriterCheck {
   }
 }
 
-/** Returns whether no other process can renew this record. */
+/** Returns whether no other process can renew this status record, because it is marked as ended or was written by this process. */
 function hasEnded(entry: WriterEntry): boolean {
   const { process } = entry.record;
   return (

@@ -26,7 +26,7 @@ export interface TakeoverOptions {
   cluster: ClusterSpec;
   writers: WriterPoll;
   fenceFiles: FenceFiles;
-  /** The writer id of the daemon that last ran on this host. */
+  /** The id under which the daemon that last ran on this host wrote to the repository. */
   own: string;
   clock: Clock;
   signal: AbortSignal;
@@ -36,9 +36,9 @@ export interface TakeoverOptions {
 const ETCD_TIMEOUT_MS = 5_000;
 
 /**
- * Decides at each poll whether a standby may take over the backups. A standby may take over if no other daemon holds the lease and this
- * host is not fenced. The check also creates the fence file when the local etcd differs from the backed-up etcd, and removes the file when
- * the two match again.
+ * Decides at each poll whether a standby may take over the backups. It may if no other daemon holds the repository's lease and this host is
+ * not fenced. A host is fenced (blocked from writing) by a file in its state directory. This check creates that file when the local etcd
+ * differs from the backed-up etcd, and removes the file when the two match again.
  */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
@@ -75,7 +75,7 @@ export class TakeoverCheck {
   async #findActiveHost(): Promise<string | undefined> {
     const { cluster, writers, fenceFiles, own, signal } = this.#options;
     const isFenced = (await fenceFiles.readRefusal()) !== undefined;
-    // The fence was lifted, so discard the samples that were collected as evidence of a divergence.
+    // This host is no longer fenced (blocked from writing), so discard the samples that suggested that its etcd had diverged.
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
     await using etcd = await this.#connect();
@@ -109,8 +109,8 @@ export class TakeoverCheck {
    * Delays a failover after an outage of the store, until the previously active daemon has had time to renew its lease. During the delay,
    * the method returns that daemon's host.
    *
-   * The delay is needed because a lease also expires if the store refuses writes. The daemon is then still running and has the backlog, so
-   * a failover would only fill the disk of a second host.
+   * The delay is needed because a lease also expires if the store refuses writes. The active daemon is then still running, and holds the
+   * changes that it could not upload. A failover would only make such changes fill the disk of a second host too.
    */
   async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
@@ -165,7 +165,10 @@ export class TakeoverCheck {
     }
   }
 
-  /** Compares the local etcd with the other writer's backups, and applies the matching rule from `fence-rules.ts`. */
+  /**
+   * Compares the local etcd with the backups that another daemon has written, and fences or unfences this host as `fence-rules.ts`
+   * specifies.
+   */
   async #reviewFence(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
     const { cluster, writers, fenceFiles: files, signal } = this.#options;
     const end = await compareStoredEnd(await writers.openStore(), cluster, { member, signal });

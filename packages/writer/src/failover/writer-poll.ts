@@ -22,14 +22,15 @@ const ETCD_SILENT_MS_MAX = 300_000;
 const ROUNDING_MS = 1_000;
 /** The largest clock skew that is allowed for. S3 refuses requests from a host whose clock is off by more than this. */
 const SKEW_MS_MAX = 900_000;
-/** The maximum time that a daemon needs to notice the end of a store outage, if the daemon started during that outage. */
+/** The maximum time that a daemon needs to notice that the store is reachable again, if the daemon started during the outage. */
 const NOTICE_MS = 40_000;
 /** The maximum age of etcd's last answer. A standby polls etcd every 10 s, so an older answer means that a poll has failed. */
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
- * Polls the writer records of a repository, and shares the result within this process. At Amazon S3, one listing costs the same as twelve
- * reads. So while the active writer renews its lease on time, the poll reads only that writer's record instead of listing all records.
+ * Polls the status records that daemons and fleets (writers) keep in a repository, and shares the result within this process. At Amazon S3,
+ * one listing costs the same as twelve reads. So while the active writer renews its lease on time, the poll reads only that writer's record
+ * instead of listing all records.
  *
  * Leases expire by the store's clock. The store's time is initially assumed to equal this host's time, and each observed renewal corrects
  * that estimate.
@@ -46,7 +47,7 @@ export class WriterPoll {
   /** How far the store's clock is ahead of this process's monotonic clock. */
   #storeAheadMs: number;
   #hasSeenRenewal = false;
-  /** The last outage of the store. It is cleared when a writer renews its record. */
+  /** The last outage of the store. It is cleared as soon as an active daemon or fleet renews its status record. */
   #outage: { endedMs?: number } | undefined;
   #head: { seen: StandbyRecord['seen']; atMs: number } | undefined;
 
@@ -61,7 +62,9 @@ export class WriterPoll {
     return monotonicMs(this.#clock) + this.#storeAheadMs;
   }
 
-  /** How far this host's clock is ahead of the store's. It is 0 until a renewal has shown the store's time. */
+  /**
+   * How far this host's clock is ahead of the store's. It is 0 until the store's time is known from a renewed record's modification time.
+   */
   get clockAheadMs(): number {
     return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
   }
@@ -72,8 +75,9 @@ export class WriterPoll {
   }
 
   /**
-   * Returns whether a recent outage of the store may explain why a daemon has not renewed its lease. After an outage, the daemon is given
-   * enough time for one renewal. A host that has restarted waits equally long for the lease from before its restart.
+   * Returns whether a recent outage of the store may explain why a daemon has not renewed its lease. After an outage, that daemon is given
+   * enough time for one renewal. If the daemon has restarted, it needs the same time, because it first waits for its own earlier lease. It
+   * must also notice that the outage has ended, so `mayHaveRestarted` adds `NOTICE_MS`.
    *
    * The caller MUST have just used the store successfully, because the first call of this method after an outage marks the end of that
    * outage.
@@ -96,8 +100,8 @@ export class WriterPoll {
   }
 
   /**
-   * Returns the revision that etcd last reported to this standby, if the active daemon may not have recorded that revision. This is the
-   * case when no writer is renewing its lease, or when etcd has stopped responding.
+   * Returns the revision that etcd last reported to this standby, if the active daemon may not have recorded that revision. That is the
+   * case when no daemon is renewing its lease, or when etcd has stopped responding.
    */
   headAtRisk(): StandbyRecord['seen'] {
     if (this.#head === undefined) return undefined;
@@ -105,7 +109,7 @@ export class WriterPoll {
     return isAttended && monotonicMs(this.#clock) - this.#head.atMs < HEAD_AGE_MS_MAX ? undefined : this.#head.seen;
   }
 
-  /** Returns the writer that has been active for longest. */
+  /** Among the daemons or fleets that are active, returns the one that has been active for longest. */
   active(entries: readonly WriterEntry[]): WriterEntry | undefined {
     const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
     return entries
@@ -114,8 +118,9 @@ export class WriterPoll {
   }
 
   /**
-   * Returns the writer records. While a writer is active, only its record is read again.
-   * @param ageMsMax An earlier result up to this age is reused if it shows an active writer.
+   * Returns the status records of the daemons and fleets that write to the repository. While one of them is active, only its record is read
+   * again.
+   * @param ageMsMax An earlier result up to this age is reused if it shows an active daemon or fleet.
    */
   async read({ ageMsMax = 0, signal }: { ageMsMax?: number; signal?: AbortSignal } = {}): Promise<WriterEntry[]> {
     const nowMs = monotonicMs(this.#clock);
@@ -135,13 +140,13 @@ export class WriterPoll {
     return this.#entries;
   }
 
-  /** Lists the current writer records. Only the records that have changed since the last listing are downloaded. */
+  /** Lists the current status records. Only the records that have changed since the last listing are downloaded. */
   async list(signal?: AbortSignal): Promise<WriterEntry[]> {
     const store = await this.openStore();
     const beganMs = monotonicMs(this.#clock);
     const listed = await listWriters(store, this.#cluster, { signal });
-    // Always read a record in the state `claims` again. Such a record changes to `writes` within a second and keeps its size, so a listing
-    // may not reveal the change.
+    // Always download a record again if its state is `claims`, which means that its daemon is about to become active. The state changes to
+    // `writes` within a second, and the size stays the same, so a listing may not reveal the change.
     const unchanged = this.#entries.filter(
       ({ key, bytes, modifiedAtMs, record }) =>
         record.state !== 'claims' &&
@@ -159,8 +164,8 @@ export class WriterPoll {
   }
 
   /**
-   * Adjusts the estimate of the store's clock so that the newest record stays valid long enough for one renewal. The record may look
-   * expired only because this host's clock is fast.
+   * Adjusts the estimate of the store's clock so that the newest status record stays valid long enough for its daemon to renew it once.
+   * Without this, a valid record could look expired just because this host's clock is fast.
    */
   #allowForSkew(newest: WriterEntry | undefined): void {
     if (newest?.record.state !== 'writes') return;

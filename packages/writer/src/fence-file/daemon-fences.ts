@@ -23,7 +23,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
     const view = fencedStore(store, (key) => {
       const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
-      // A copy destination has no writer record, so writes to it are not fenced.
+      // Writes to a secondary store are not checked, because such a store has no record of which daemon is active.
       if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
       const fence = new WriterFence({
         ...options,
@@ -56,8 +56,8 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
 }
 
 /**
- * If the cluster has a fence file, checks whether this host may write to the repository again. While the store or etcd is unreachable, the
- * host stays fenced.
+ * If this host is fenced (blocked from writing to the cluster's repository), checks whether it may write again. While the store or etcd is
+ * unreachable, the host stays fenced.
  */
 export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
   const fencing = await files.readFencing();

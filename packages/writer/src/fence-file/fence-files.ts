@@ -10,20 +10,20 @@ import type { FenceState } from '../fence-rules.ts';
 const writerStateSchema = z.object({
   writer: z.string(),
   /**
-   * The number of times that this daemon has renewed its writer record. If the record in the store has a higher count, this state directory
-   * is outdated.
+   * The number of times that this daemon has renewed its status record in the store. If the stored record has a higher count, this state
+   * directory is outdated.
    */
   count: z.number(),
   /**
-   * The nonce in a writer record that was left by a process that is known to have exited. It is saved so that a restarted daemon does not
+   * The nonce in the status record of a daemon process that is known to have exited. With this nonce saved, a restarted daemon need not
    * wait again to see whether that process is running.
    */
   outlived: z.string().optional(),
-  /** Set if the event stream is older than the repository. The stream is then removed at the next start. */
+  /** Set if the captured changes in this daemon's NATS stream are older than the backups. The stream is then removed at the next start. */
   isOutdated: z.boolean().optional(),
   /**
-   * The host name, timeline and revision that a daemon with this state directory most recently put into its writer record. If this host is
-   * a clone, `host` is the name of the original host.
+   * The host name, backup history (timeline) and revision that a daemon with this state directory most recently wrote into its status
+   * record in the store. If this host is a clone, `host` is the name of the original host.
    */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
@@ -31,8 +31,8 @@ export type WriterState = z.infer<typeof writerStateSchema>;
 
 const fencingSchema = z.object({
   /**
-   * Why the host is fenced. `cloned` means that another process writes under this host's writer id. `diverged` means that another running
-   * writer backs up a different history.
+   * Why the host is fenced (blocked from writing to the repository). `cloned` means that another process writes under the id of this host's
+   * daemon. `diverged` means that another running daemon or fleet backs up a different history.
    */
   reason: z.enum(['cloned', 'diverged']),
   host: z.string(),
@@ -45,28 +45,28 @@ const fencingSchema = z.object({
   /** The cluster id of the local etcd at the time when it was found to have diverged. */
   clusterId: z.string().optional(),
   /**
-   * The timeline (backup history) of the other active daemon. It is set in the state `disputing`, in which two hosts have diverged
-   * histories and the user has not yet chosen one.
+   * The number of the backup history (timeline) that the other active daemon writes. It is set only in the state `disputing`, in which two
+   * hosts have diverged histories and the user has not yet chosen one.
    */
   disputes: z.number().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;
 
-/** Returns the state of a host, given the content of its fence file. */
+/** Returns whether a host may write to the repository (its `FenceState`), given the content of its fence file. */
 export function fenceStateOf(fencing: Fencing | undefined): FenceState {
   if (fencing === undefined) return 'free';
   return fencing.disputes === undefined ? 'fenced' : 'disputing';
 }
 
 /**
- * The fences that could not be saved, keyed by the path of their file. They are kept in memory, so that a host stays fenced even if its
- * disk is full.
+ * The contents of the fence files that could not be written, by path. A fence file blocks a host from writing to the repository. The
+ * contents are kept in memory, so that the host stays blocked even if its disk is full.
  */
 const UNSAVED = new Map<string, Fencing>();
 
 /**
- * Reads and writes two files in the state directory: the fence file, and the writer's state. Each combination of store and cluster name has
- * its own pair of files.
+ * Reads and writes two files in the state directory. The fence file blocks this host from writing to the repository, and the state file
+ * records what this host has written there. Each combination of store and cluster name has its own pair of files.
  */
 export class FenceFiles {
   /**
@@ -92,8 +92,8 @@ export class FenceFiles {
   }
 
   /**
-   * Saves the writer's state, and never fails. If the state cannot be saved, the old state file is removed. If that outdated file remained,
-   * the daemon would later conclude that the disk had been reverted to an older image.
+   * Saves the state file, and never fails. If the file cannot be written, its old version is removed. If the outdated version remained, the
+   * daemon would later conclude that the disk had been reverted to an older image.
    */
   async saveState(state: WriterState): Promise<void> {
     await writeFileAtomic(this.#statePath, Buffer.from(JSON.stringify(state)))

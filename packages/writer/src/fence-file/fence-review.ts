@@ -21,22 +21,29 @@ interface Review {
   store: ObjectStore;
   cluster: string;
   files: FenceFiles;
-  /** Undefined if the repository has no backups on its newest timeline. */
+  /** How the last backed-up revision compares with the local etcd. Undefined if the cluster's newest history (timeline) has no backups. */
   end: StoredEnd | undefined;
-  /** The current time. A wrong clock can at worst lift a fence too early. This host is then fenced again if the other daemon is running. */
+  /**
+   * The current time. At worst, a wrong clock lets this host write to the repository too early. The host is then blocked (fenced) again if
+   * the other daemon is running.
+   */
   nowMs: number;
 }
 
-/** `readOther` returns the other daemon's writer record. If there are several, it returns the most recently renewed one. */
+/** `readOther` returns the other daemon's status record in the store. If there are several, it returns the most recently renewed one. */
 type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
-/** Reviews a fence file: collects the evidence, and applies at most one rule of `fence-rules.ts`. */
+/**
+ * Checks whether the fence file, which blocks this host from writing, must be changed or removed. It collects the evidence, and applies at
+ * most one rule of `fence-rules.ts`.
+ */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
   const { files, end } = review;
   const state = fenceStateOf(fencing);
   const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
   const observe = state === 'disputing' ? observeDispute : observeFence;
-  // Read only the evidence that is needed from the store. Otherwise the failure of an unnecessary request could keep this host fenced.
+  // Read from the store only the evidence that the rules need. Otherwise the failure of an unnecessary request could keep this host
+  // blocked.
   const rule =
     findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, end) }) ??
     findFenceRule('file', state, await observe(reviewed));
@@ -50,9 +57,9 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
 }
 
 /**
- * Returns whether this host was the active host until the given writer took over. A clone's copied state directory also claims that, so
- * clones are excluded in two ways. Either the clone's host name differs from the name in the state directory, or the original host is still
- * writing with the same writer ID and timeline.
+ * Returns whether this host was the active host until the daemon with the given status record took over. The answer comes from the state
+ * directory, but a clone has a copy of that directory, and would get the same answer. The result is therefore false if this host looks like
+ * a clone: its name differs from the name in the state directory, or the other daemon uses the same id and backup history (timeline).
  */
 export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
   if (state?.wrote?.host !== hostname()) return false;
@@ -90,8 +97,8 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
 
 async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
-  // In a dispute between two diverged histories, this host marks its backups with a pin. The user chooses the other host's history by
-  // removing that pin, and `claimant` is then undefined.
+  // When two hosts have diverged histories, this host marks its backups with a pin, which protects them from deletion. The user chooses the
+  // other host's history by removing that pin, and `claimant` is then undefined.
   const claimant = await readClaimant(store, cluster, fencing.disputes!);
   if (claimant === undefined) return { dispute: 'lost' };
   if (!claimant.isChosen) return { dispute: 'open' };
@@ -119,8 +126,9 @@ async function runStep(step: FenceStep, reviewed: Reviewed): Promise<boolean> {
 }
 
 /**
- * Makes this host a party to the dispute between two diverged histories. Returns false if a third host is already disputing the same
- * timeline, or if the repository has none of this host's backups left.
+ * Records in the repository that this host and the active daemon have diverged histories, so that the user can choose one (a dispute).
+ * Returns false if a third host already has such a dispute about the same backups, or if the repository has none of this host's backups
+ * left.
  */
 async function joinDispute({ store, cluster, files, end, readOther }: Reviewed): Promise<boolean> {
   const wrote = (await files.readState())?.wrote;

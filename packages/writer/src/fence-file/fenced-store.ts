@@ -4,13 +4,14 @@ import { cancelled } from '@etcd-ops/service-kit';
 import type { WriterFence } from './writer-fence.ts';
 
 /**
- * Wraps a store so that each write and deletion first waits for `WriterFence.admit`. That check rejects on a cloned host, or on a host that
+ * Wraps a store so that each write and deletion first waits for `WriterFence.admit`. That check fails on a cloned host, or on a host that
  * was reverted to an older disk image. `fenceOf` returns the `WriterFence` of the repository that holds a key, if any. The wrapper also
- * adds a counter and a nonce to the daemon's own writer record (`fence.key`), so that the daemon can recognise the record later.
+ * adds a counter and a nonce to the daemon's own status record (`fence.key`), so that the daemon can later tell whether it wrote that
+ * record.
  */
 export function fencedStore(store: ObjectStore, fenceOf: (key: string) => WriterFence | undefined): ObjectStore {
   const admit = async (key: string, signal?: AbortSignal): Promise<void> => {
-    // Several writes share one fence check. So cancelling a write ends only that write's wait, and the check keeps running.
+    // Concurrent writes wait for the same check. Cancelling one write therefore ends only that write's wait, and the check keeps running.
     const aborted = Promise.withResolvers<never>();
     using _ = signal && addAbortListener(signal, () => aborted.reject(cancelled(signal.reason)));
     await Promise.race([fenceOf(key)?.admit(), aborted.promise]);

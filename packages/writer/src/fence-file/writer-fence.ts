@@ -45,7 +45,7 @@ export interface WriterFenceOptions {
   files: FenceFiles;
   compare: () => Promise<StoredEnd | undefined>;
   clock: Clock;
-  /** Called once, before the daemon waits to see whether another process still renews the writer record. */
+  /** Called once, before the daemon waits to see whether another process is still renewing this daemon's status record in the store. */
   onWaiting: (host: string) => void;
   onFenced: (refusal: EtcdOpsError) => void;
   /**
@@ -53,20 +53,20 @@ export interface WriterFenceOptions {
    * with the repository before it uploads any.
    */
   onOutdated?: (() => void) | undefined;
-  /** If the election of the active daemon does not allow this daemon to upload yet, returns the reason. */
+  /** If this daemon may not upload yet because it has not become the active daemon, returns the reason. */
   hold?: (() => EtcdOpsError | undefined) | undefined;
-  /** Cancels the wait to see whether another process still renews the writer record. */
+  /** Cancels the wait to see whether another process is still renewing this daemon's status record. */
   signal: AbortSignal;
 }
 
-/** How long the result of checking the writer record is reused, so that the writes of one task need only one check. */
+/** How long a successful check of the daemon's status record stays valid, so that the writes of one task need only one check. */
 const ADMISSION_MS = 2_000;
 const WATCH_PERIOD_MS = 5_000;
 /** The maximum time that a daemon waits for a crashed predecessor on the same host, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
 /**
- * How many of its recent writer records this process recognises as its own. Remembering just one record is not enough, because an upload
- * that reported a failure may still have reached the store.
+ * How many of its recent status records this process recognises as its own. Remembering only the last successfully written record is not
+ * enough, because an upload that reported a failure may still have reached the store.
  */
 const OWN_RECORDS_MAX = 64;
 
@@ -97,12 +97,15 @@ export class WriterFence {
     await (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
   }
 
-  /** Adds the next count and a nonce to a writer record that is about to be stored, and saves the count in the state directory. */
+  /**
+   * Adds the next renewal count and a nonce to the status record that is about to be uploaded, and saves the count in the state directory.
+   */
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
-    // Continue from the count in the state directory, even if the store has no writer record. A missing record may reappear, for example
-    // when a disk is remounted. If its count were higher than the saved count, the state directory would look outdated.
+    // Continue from the count in the state directory, even if the store has no status record of this daemon. A missing record may reappear,
+    // for example when a disk is remounted. If the count had restarted, that record would have a higher count, and the state directory
+    // would look outdated.
     this.#count ||= saved?.count ?? 0;
     const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
     this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
@@ -125,8 +128,8 @@ export class WriterFence {
   }
 
   /**
-   * Fences this host if a rule in `fence-rules.ts` matches the evidence, and then returns the error with which writes are refused. `host`
-   * is the host of the other writer.
+   * Blocks (fences) this host if a rule in `fence-rules.ts` matches the evidence, and then returns the error with which writes are refused.
+   * `host` is the host of the competing daemon.
    */
   async #applyRules(evidence: FenceEvidence, host: string): Promise<EtcdOpsError | undefined> {
     const reason = findFenceRule('file', 'free', evidence)?.reason;
@@ -149,7 +152,7 @@ export class WriterFence {
     this.#admittedMs = this.#options.clock.now();
   }
 
-  /** Takes over from the process that wrote a record, unless that process is still running. */
+  /** Takes over from the earlier process that wrote the status record in the store, unless that process is still running. */
   async #takeOverFrom(record: WriterRecord): Promise<void> {
     const { files, writer, process, onOutdated } = this.#options;
     const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
@@ -158,8 +161,8 @@ export class WriterFence {
     const isNewcomer = this.#written.length === 0;
     const hasRestartedServices =
       isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
-    // `snapshot --once` has no `onOutdated`. That command is interactive, so it skips the wait in which a possible clone gives its original
-    // host time to boot.
+    // A host that may be a clone normally waits, so that its original has time to boot. `snapshot --once` skips that wait, because the
+    // command is interactive. It is recognised here by having no `onOutdated` callback.
     const mayBeClone =
       isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
     const isKnownEnded = hasRestartedServices || saved?.outlived === renewalId(record);
@@ -174,7 +177,7 @@ export class WriterFence {
     throw this.#outdated;
   }
 
-  /** Returns whether another process still uses this writer id, if necessary by waiting to see whether the record is renewed. */
+  /** Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the status record is renewed. */
   async #isInUse(record: WriterRecord, mayBeClone: boolean): Promise<boolean> {
     const { store, writer, clock, signal, compare, onWaiting } = this.#options;
     const info = await store.stat(this.key);
@@ -203,7 +206,7 @@ export class WriterFence {
     }
   }
 
-  /** Returns the stored record, unless this process wrote it. */
+  /** Returns the status record that is stored under this daemon's id, unless this process wrote it. */
   async #readForeign(): Promise<WriterRecord | undefined> {
     const { store, cluster, writer } = this.#options;
     const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
@@ -219,7 +222,10 @@ function stopping(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }
 
-/** Returns a string that changes with each renewal. Versions before 0.6 wrote no nonce. */
+/**
+ * Returns a string that identifies one renewal of a status record. That is its nonce, or `seenAt` for versions before 0.6, which wrote no
+ * nonce.
+ */
 function renewalId({ renewal, seenAt }: WriterRecord): string {
   return renewal?.nonce ?? seenAt;
 }

@@ -22,8 +22,8 @@ export interface FenceReviewerOptions {
   spec: Pick<ClusterSpec, 'name' | 'endpoints' | 'takeOver'>;
   clock: Pick<Clock, 'now'>;
   /**
-   * How this installation fences itself when its etcd has a diverged history: with a local `file`, or with a `record` in the store. With
-   * `file`, this class creates no fence record, but can still lift an existing one.
+   * How this installation blocks (fences) itself from writing when its etcd has a diverged history: with a local `file`, or with a `record`
+   * in the store. With `file`, this class never creates such a record, but can still remove an existing one.
    */
   fence: FenceKind;
 }
@@ -36,14 +36,14 @@ interface LocalEtcd {
 export interface FenceReview {
   store: ObjectStore;
   writer: string;
-  /** The etcd that this writer backs up. It is undefined while that etcd does not respond. */
+  /** The etcd that this daemon or fleet backs up. It is undefined while that etcd does not respond. */
   etcd: LocalEtcd | undefined;
   signal: AbortSignal;
 }
 
 /**
- * Sets and lifts the fence record of a writer that is waiting for the lease. The fence bars a writer whose etcd has a diverged history.
- * Without the fence, that writer would take over the repository as soon as the active writer pauses.
+ * Creates and lifts the fence record of a daemon or fleet (a writer) that is waiting for the repository's lease. This record blocks a
+ * writer whose etcd has a diverged history. Without it, that writer would take over the repository as soon as the active writer pauses.
  */
 export class FenceReviewer {
   readonly #options: FenceReviewerOptions;
@@ -108,8 +108,8 @@ export class FenceReviewer {
   ): Promise<FenceEvidence> {
     if (state === 'free' && this.#options.fence !== 'record') return {};
     if (state === 'fenced' && isOtherActive !== true) return { rows: (await etcd.compare())?.rows };
-    // A writer without deltas contacts etcd only for its full snapshots, so its `seenAt` seldom changes. Use the time of its last renewal
-    // instead.
+    // A daemon or fleet that takes no deltas contacts etcd only for full snapshots, so the time of etcd's last response (`seenAt`) seldom
+    // changes. Use the time at which it last renewed its lease instead.
     const report = record.deltaPeriodMs === 0 ? { ...record, seenAt: new Date(modifiedAtMs).toISOString() } : record;
     return this.#divergence.isDue(report) ? { history: this.#divergence.judge(report, await etcd.compare()) } : {};
   }
@@ -122,8 +122,8 @@ export class FenceReviewer {
     const { spec, clock } = this.#options;
     const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
-    // A fleet gets a new writer ID when it loses its NATS data, so its earlier writer records may have a different ID. Such a record is
-    // recognised by its etcd endpoints instead. That works only if the competing writer uses different endpoints.
+    // A fleet gets a new ID when it loses its NATS data, so its earlier status records may have a different ID. Such a record is recognised
+    // by its etcd endpoints instead. That works only if the competing daemon or fleet uses different endpoints.
     const isOwnEarlier = (entry: WriterEntry): boolean =>
       entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));
     const wasDisplaced = entries.some((entry) => entry.record.state !== 'claims' && isOwnEarlier(entry));

@@ -12,7 +12,7 @@ export interface FollowFenceOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   claim: ClusterClaim;
-  /** The kind of fence (`file` or `record`) that this installation uses for a diverged history. */
+  /** How this installation is blocked from writing if its etcd has a diverged history: by a local `file`, or by a `record` in the store. */
   fence: FenceKind;
   /** Returns whether this watcher is the one in its fleet that is responsible for checking the fence record. */
   isOurs?: () => boolean;
@@ -20,16 +20,16 @@ export interface FollowFenceOptions {
 }
 
 /**
- * Regularly checks whether a cluster's fence record must be set or lifted, while the watcher is waiting for the lease. It runs until the
- * signal is aborted, and never fails.
+ * While the watcher is waiting for the repository's lease, regularly checks whether the cluster's fence record must be created or lifted.
+ * That record blocks this installation from writing. The function runs until the signal is aborted, and never fails.
  */
 export async function followFence(options: FollowFenceOptions): Promise<void> {
   const { spec, context, claim, fence, isOurs, signal } = options;
   const { bus, clock, logger } = context;
   const reviewer = new FenceReviewer({ spec, clock, fence });
   const review = async (): Promise<void> => {
-    // Normally the fence record is checked only after the watcher has noticed a competing writer. A cluster without deltas has no etcd
-    // watch, so its fence record is checked whenever this installation does not hold the lease.
+    // Normally this check runs only after the watcher has noticed a competing daemon or fleet. A cluster without deltas has no etcd watch,
+    // so for such a cluster the check runs whenever this installation does not hold the lease.
     const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
     if (!waits || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);

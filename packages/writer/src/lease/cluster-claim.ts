@@ -36,11 +36,11 @@ export interface ObservedCluster {
 }
 
 /**
- * Supplies the fields of the writer record that describe the etcd cluster. `ClusterClaim` stores these fields with each renewal of the
- * lease, and never reads them.
+ * Supplies the fields that describe the etcd cluster in the writer record, which is this installation's status record in the store.
+ * `ClusterClaim` stores these fields with each renewal of the lease, and never reads them.
  */
 export interface RecordContent {
-  /** False until etcd has answered or an earlier writer record has been loaded. While it is false, no writer record can be written. */
+  /** False until etcd has answered or an earlier status record has been loaded. While it is false, no status record can be written. */
   readonly isKnown: boolean;
   /** Called each time the watcher has connected to etcd. */
   noteConnected(seen: ObservedCluster): void;
@@ -68,7 +68,7 @@ interface Beginning {
 
 /** The lease expires after this many renewal intervals. */
 const MISSED_RENEWALS_MAX = 3;
-/** Sets the maximum delay of the first renewal, which is the renewal interval divided by this number. */
+/** The first renewal of the lease is delayed by at most the renewal interval divided by this number. */
 const FIRST_RENEWAL_SHARE = 20;
 const RETRIES_PER_RENEWAL = 3;
 /**
@@ -91,12 +91,12 @@ export class ClusterClaim {
   #claim: RepositoryClaim | undefined;
   #writer = '';
   /**
-   * The revision of the local etcd when a competing writer was first seen. If that writer uploads changes after this revision, and the
-   * local etcd has the same changes, both writers back up the same cluster. Changes up to this revision are no evidence, because a clone
-   * has them too.
+   * The revision of the local etcd when a competing daemon or fleet was first seen. If the competitor uploads changes after this revision,
+   * and the local etcd has the same changes, both back up the same cluster. Changes up to this revision prove nothing, because a clone has
+   * them too.
    *
-   * Once the histories have diverged, the value is Infinity until the watcher reconnects. The reason is that a restore could copy the
-   * competing writer's changes into the local etcd.
+   * Once the histories have diverged, the value is Infinity until the watcher reconnects, so that no change counts as proof. A restore
+   * could otherwise fake that proof, by copying the competitor's changes into the local etcd.
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
@@ -110,7 +110,10 @@ export class ClusterClaim {
     this.#options = options;
   }
 
-  /** Returns an abort signal for the watcher's next connection to etcd. The signal is aborted when another writer has taken over. */
+  /**
+   * Returns an abort signal for the watcher's next connection to etcd. It is aborted when another daemon or fleet has taken over the
+   * repository.
+   */
   watchLoss(): AbortSignal {
     if (this.#lost.signal.aborted) this.#lost = new AbortController();
     return this.#lost.signal;
@@ -124,7 +127,7 @@ export class ClusterClaim {
     return this.#claim?.clockSkew;
   }
 
-  /** The last writer record that the store has accepted. */
+  /** This installation's most recent status record that the store has accepted. */
   get stored(): WriterRecord | undefined {
     return this.#claim?.stored;
   }
@@ -134,7 +137,7 @@ export class ClusterClaim {
     return this.#claim?.isHeld === true;
   }
 
-  /** True if this writer has seen another active writer, or has given up the lease with `stepDown`. Acquiring the lease resets it. */
+  /** True if another daemon or fleet was seen to be active, or if the lease was given up with `stepDown`. Acquiring the lease resets it. */
   get isOpposed(): boolean {
     return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
   }
@@ -159,7 +162,7 @@ export class ClusterClaim {
     );
   }
 
-  /** Checks for other writers when the watcher connects to etcd. `listed` has the writer records in the repository. */
+  /** Checks for other active daemons or fleets when the watcher connects to etcd. `listed` has their status records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     this.#options.content.noteConnected(seen);
@@ -177,8 +180,8 @@ export class ClusterClaim {
   }
 
   /**
-   * Acquires the lease before the watcher publishes any change. There is one exception: while another writer is active, the watcher may
-   * watch a cluster that has no new revisions without holding the lease. `admit` then tries to acquire the lease when the first change
+   * Acquires the repository's lease before the watcher publishes any change. There is one exception: while another daemon or fleet is
+   * active, the watcher may watch an idle cluster without holding the lease. `admit` then tries to acquire the lease when the first change
    * arrives.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
@@ -201,8 +204,8 @@ export class ClusterClaim {
    */
   async keep(signal: AbortSignal, isOurs: () => boolean = () => true): Promise<void> {
     const { context, renewMs, logger, content } = this.#options;
-    // Make the first renewal early, because the stored record may still say that this writer has ended. A random delay keeps the clusters
-    // of a fleet from renewing at the same time.
+    // Make the first renewal early, because the status record in the store may still say that this installation has stopped. A random delay
+    // keeps the clusters of a fleet from renewing at the same time.
     const firstMs = renewMs() / FIRST_RENEWAL_SHARE;
     for (let attempt = 1, pauseMs = firstMs * Math.random(); !signal.aborted; attempt++) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
@@ -234,8 +237,8 @@ export class ClusterClaim {
     const claim = this.#claim;
     if (claim?.isHeld !== true) return;
     const { bus } = this.#options.context;
-    // Also release the lease if NATS came back without its data. The fleet then has a new writer id, and would otherwise wait for the lease
-    // under its old id to expire.
+    // Also release the lease if NATS has restarted without its data. The fleet then gets a new id, and would otherwise have to wait until
+    // the lease under its old id expires.
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
@@ -292,7 +295,7 @@ export class ClusterClaim {
     if (content.isKnown) await this.#serialize(() => claim.renew(signal));
   }
 
-  /** Runs the writes of the record one after the other, so that an older state cannot overwrite a newer one. */
+  /** Runs the uploads of the status record one after the other, so that an older state cannot overwrite a newer one. */
   async #serialize(write: () => Promise<void>): Promise<void> {
     const done = this.#lastWrite.then(() => this.#options.content.settle()).then(write);
     this.#lastWrite = done.catch(() => undefined);
@@ -305,7 +308,7 @@ export class ClusterClaim {
     return nowMs - own.modifiedAtMs;
   }
 
-  /** Returns the `RepositoryClaim` for the fleet's current writer id. The id changes when NATS loses its data. */
+  /** Returns the lease object (`RepositoryClaim`) for the fleet's current id. That id changes when NATS loses its data. */
   async #open(): Promise<RepositoryClaim> {
     const { spec, context, logger, renewMs, isAlone, content } = this.#options;
     const writer = await fleetId(context.bus);

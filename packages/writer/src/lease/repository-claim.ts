@@ -43,18 +43,23 @@ export interface RepositoryClaimOptions {
   store: ObjectStore;
   /** Returns the current values of the descriptive fields. It is called each time the writer record is written. */
   facts: () => WriterFacts;
-  /** TTL of a record since its last renewal. */
+  /** Returns how long the status record stays valid after each renewal. */
   ttlMs: () => number;
   clock: Clock;
-  /** Called when the store does not accept the writer record. Without the record, other writers cannot detect this writer. */
+  /**
+   * Called when the store rejects this installation's status record. Without the record, other daemons and fleets cannot detect this one.
+   */
   onProblem?: (reason: string) => void;
   /** A clock that never goes back, in milliseconds. */
   monotonicMs?: () => number;
 }
 
-/** TTL of a record in the state `claims`. */
+/** The TTL of a status record in the state `claims`, in which its writer is still checking for competing daemons or fleets. */
 const CLAIM_TTL_MS = 30_000;
-/** The pause before a competing claim on the repository is read again. A writer that started first can store its record in this time. */
+/**
+ * If another daemon or fleet is acquiring the lease at the same time, its record is read again after this pause. If it started first, it
+ * has time to finish.
+ */
 const SETTLE_MS = 2_000;
 /**
  * The timeout for reading the record's modification time, to compare this host's clock with the store's. It is short, because the
@@ -82,12 +87,12 @@ export class RepositoryClaim {
   /** False after `adopt` has continued an existing lease, until this writer has written its record again. */
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
-  /** This writer's record as it was in the store before this object overwrote it, or null if there was no record. */
+  /** This installation's status record as it was in the store before this object overwrote it, or null if there was no record. */
   #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
   /**
-   * True once the lease was refused because another writer was active. From then on, this writer also waits for a writer that may only be
-   * restarting.
+   * True once the lease was refused because another daemon or fleet was active. From then on, a competitor that has just stopped also
+   * blocks the lease, because it may only be restarting.
    */
   #wasRefused = false;
   /** Difference between the store's clock and the monotonic clock. */
@@ -104,7 +109,7 @@ export class RepositoryClaim {
     return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
   }
 
-  /** True if this writer was refused the lease, and has not written its record since. */
+  /** True if this installation was refused the lease, and has not written its status record since. */
   get wasRefused(): boolean {
     return this.#wasRefused;
   }
@@ -121,8 +126,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Continues an existing lease without a request to the store. The caller must have listed the writer records. In that listing, this
-   * writer's record must have the age `ageMs`, and no other record may be live.
+   * Continues an existing lease without a request to the store. The caller must have listed the status records of all daemons and fleets.
+   * `ageMs` is the age of this installation's record in that listing, and all other records must have expired or ended.
    */
   adopt(ageMs: number): void {
     this.#isConfirmed = false;
@@ -148,14 +153,14 @@ export class RepositoryClaim {
     }
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
     if (found.some(({ fence }) => fence !== undefined)) {
-      // Lift the fence record if the writers back up the same cluster. Otherwise the record would block this writer again after the next
-      // outage.
+      // If both writers back up the same cluster, lift the fence record, which blocks this writer from taking over. Otherwise that record
+      // would block this writer again after the next outage.
       const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
       if (rule?.to !== 'free') throw this.#inUse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     }
-    // Refuse the lease at this point only if the store's time is known. This writer learns that time by writing a record. If it has not
-    // written one yet, it stores a claim and lets `#confirmClaim` decide.
+    // Refuse the lease at this point only if the store's time is known, because the other leases expire by that time. The time is learned
+    // by writing a record. If none has been written yet, write one in the state `claims`, and let `#confirmClaim` decide.
     if (isBlocked && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
     await this.#write('claims', signal);
     try {
@@ -202,8 +207,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Returns the records of other writers that may be running. With `returning`, it also returns the records of writers that may only be
-   * restarting. If this writer has a fence record, the most recent other writer is always included.
+   * Returns the status records of other daemons and fleets that may be running. With `returning`, it also returns the records of those that
+   * may only be restarting. If this installation is blocked by a fence record, the most recent of the other records is always included.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async others(signal?: AbortSignal, { returning = this.#wasRefused } = {}): Promise<WriterEntry[]> {
@@ -220,7 +225,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Looks for other writers after this writer has stored its claim. Of two simultaneous claims, the one with the lower id wins.
+   * Looks for other daemons or fleets after this installation has announced in its status record that it wants the lease. If two do so at
+   * the same time, the one with the lower id wins.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
   async #confirmClaim(
@@ -277,7 +283,7 @@ export class RepositoryClaim {
         if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
     this.#meter.period = this.#previousRecord?.skew;
-    // A record in the state `claims` does not show that the writer uploaded anything.
+    // Ignore a record in the state `claims`. Its writer had only asked for the lease, and may never have uploaded anything.
     if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
     this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
   }
@@ -334,8 +340,8 @@ export class RepositoryClaim {
   }
 
   /**
-   * Withdraws this writer's claim after the lease was refused. The writer's earlier record is put back, because that record shows which
-   * backup history (timeline) belongs to this cluster.
+   * Withdraws this installation's request for the lease after it was refused. The earlier status record is put back, because that record
+   * shows which backup history (timeline) belongs to this cluster.
    */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
@@ -344,7 +350,8 @@ export class RepositoryClaim {
     this.#writtenAtMs = this.#monotonicMs();
     const undone =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
-    // Ignore errors. If the claim cannot be deleted, because of a missing permission or an object lock, it expires by itself.
+    // Ignore errors. If the request for the lease cannot be deleted, because of a missing permission or an object lock, it expires by
+    // itself.
     await undone.catch(() => undefined);
   }
 

@@ -24,9 +24,9 @@ export interface GuardedFull {
   clock: Clock;
   logger: Logger;
   clusterId: bigint;
-  /** Lists the members for the writer record. */
+  /** Lists the etcd members, which are included in this installation's status record in the store. */
   etcd?: Pick<EtcdCluster, 'memberList'>;
-  /** True for a one-off full snapshot that is added to a repository whose writer runs elsewhere. */
+  /** True for a one-off full snapshot that is added to a repository whose active daemon or fleet runs elsewhere. */
   isGuest?: boolean | undefined;
   signal: AbortSignal;
 }
@@ -51,8 +51,8 @@ const UNWATCHED_TTL_MS = 180_000;
  */
 const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
 /**
- * For each cluster without deltas, its revision when a competing writer was first seen. Only changes after that revision can show that both
- * writers back up the same cluster, because a clone has the earlier changes too.
+ * For each cluster without deltas, its revision when a competing daemon or fleet was first seen. Only changes after that revision can show
+ * that the competitor backs up the same cluster, because a clone has the earlier changes too.
  */
 const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
 

@@ -9,7 +9,8 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * Builds the error for a repository that another writer is using. The error names both writers, and says how this writer can get the lease.
+ * Builds the error for a repository that another daemon or fleet is using. The error names both installations, and says how this one can
+ * take over the repository.
  */
 export function repositoryInUse(
   store: Pick<ObjectStore, 'description'>,
