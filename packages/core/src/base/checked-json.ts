@@ -14,7 +14,7 @@ export class LaterFormatError extends EtcdOpsError {}
 
 /** A kind of small JSON document that carries its own checksum. */
 export interface DocumentKind<T> {
-  /** Name for error messages: `manifest`. */
+  /** The name of this kind of document in error messages, such as `manifest`. */
   name: string;
   version: number;
   schema: () => z.ZodType<T>;

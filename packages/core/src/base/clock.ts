@@ -47,7 +47,7 @@ export function cancelled(cause?: unknown): EtcdOpsError {
 }
 
 /**
- * Sleeps between two polls. It is for commands that the user can interrupt, and then resume by running them again.
+ * Sleeps between two polls. Use this function in commands that the user can interrupt, and then resume by running them again.
  * @throws EtcdOpsError CANCELLED, whose message says how to resume.
  */
 export async function pause(ms: number, signal?: AbortSignal, clock: Clock = systemClock): Promise<void> {

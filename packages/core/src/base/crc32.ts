@@ -7,11 +7,11 @@ import { CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
  */
 export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 155, 117, 89, 0] };
 
-/** The input size from which the WebAssembly implementation is used. zlib is faster for smaller inputs. */
+/** The minimum input size for the WebAssembly implementation. zlib is faster for smaller inputs. */
 const LONG_BYTES = 32 * 1024;
 /**
- * The WebAssembly implementation is compiled only after the process has checksummed this many bytes in long inputs. Compiling it earlier
- * would be unlikely to pay off.
+ * The WebAssembly implementation is compiled only after the process has checksummed this many bytes. Only inputs of at least `LONG_BYTES`
+ * are counted. For less data, compiling would probably cost more time than it saves.
  */
 const KERNEL_BYTES_MIN = 4 * 1024 * 1024;
 /** The WebAssembly implementation beats zlib only on x64. On ARM, zlib uses the processor's CRC instructions. */

@@ -3,8 +3,8 @@ import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type Sp
 import type { Remedy, Surface } from './remedy/remedy.ts';
 
 /**
- * The error for a backup object that is damaged or missing. After this error, a restore can try again with other objects. `rule` says which
- * check failed.
+ * The error for a backup object that is damaged or missing. After this error, a restore can try again with other objects. The field `rule`
+ * names the integrity check that failed.
  */
 export class DamagedObjectError extends EtcdOpsError {
   readonly objectKey: string;
@@ -44,9 +44,9 @@ export class DamagedObjectError extends EtcdOpsError {
 }
 
 /**
- * Runs `work` in layered mode, in which a local full snapshot is read in place instead of being copied. In that mode, damage is detected
- * only when the damaged page is read. If that happens, `work` is run again on a restored copy. A restore is more robust, because it checks
- * the snapshot first and can fall back to other backups.
+ * Runs `work` in layered mode, and falls back to a normal restore if the snapshot turns out to be damaged. In layered mode, a local full
+ * snapshot is read in place instead of being copied, so damage is noticed only when a damaged page is read. `work` is then run again on a
+ * restored copy. A restore is more robust, because it checks the snapshot first and can fall back to other backups.
  */
 export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
   try {

@@ -202,7 +202,7 @@ export const ERROR_CODES = {
     cause: 'Another daemon is already writing backups under the same cluster name.',
     remedy:
       'If the two daemons back up different clusters, give this cluster its own repository with --cluster-name. If they back up the same cluster, try again after the other daemon has uploaded its next incremental backup.',
-    // A retry may succeed, because the other daemon may have stopped by then.
+    // A retry may succeed, because the competing daemon may have stopped by then.
     retriable: true,
   },
   REPOSITORY_GONE: {

@@ -31,7 +31,9 @@ export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
   remedy?: Remedy<string | LocalizedText>;
 }
 
-/** Error details that can be shown in Chinese. They include either the Chinese text, or an entry in `facts` that selects a Chinese text. */
+/**
+ * Error details that can be shown in Chinese. They contain either the Chinese text itself, or a parameter by which that text is looked up.
+ */
 type TranslatedDetails =
   | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
@@ -45,7 +47,7 @@ type FactualRemedyCode =
   | 'HOST_FILES_MISSING'
   | 'REPOSITORY_IN_USE';
 
-/** The entries of `facts` that select one of the Chinese remedies for a store error. */
+/** The error parameters (`facts`) that determine which Chinese remedy is shown for an error of the backup store. */
 type StoreRemedyFacts = { systemError: string } | { foreignAnswer: string } | { speaks: 'http' };
 
 /**
@@ -77,8 +79,8 @@ export class EtcdOpsError extends Error {
     );
     this.code = code;
     this.remedy = typeof remedy === 'string' ? remedy : remedy.en;
-    // Store the Chinese texts and the suggested commands and options in `facts`, because `facts` is included in stored records and NATS
-    // messages.
+    // Put the Chinese texts, and the commands and options that the error suggests, into `facts`. That field is preserved when the error is
+    // stored in a record or sent over NATS.
     this.facts = {
       ...facts,
       ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
@@ -149,7 +151,7 @@ export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsErr
   }
 }
 
-/** Returns the text of any thrown value, including its causes and the failures of its clean-up. */
+/** Returns the text of any thrown value. The text includes the error's causes, and any errors that occurred while cleaning up after it. */
 export function describeError(thrown: unknown): string {
   return [thrown, ...cleanUpFailures(thrown)].map(withCauses).join('; the clean-up failed, too: ');
 }

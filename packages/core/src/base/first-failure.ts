@@ -1,12 +1,12 @@
 /**
- * Unwraps the `SuppressedError` that JavaScript throws when both the work in a `using` scope and its cleanup fail. A `SuppressedError` has
- * neither the code nor the message of the two original errors. Callers act on the error of the work, and error reports also mention the
- * error of the cleanup.
+ * Unwraps the `SuppressedError` that JavaScript throws when the code in a `using` scope fails and the scope's cleanup fails too. A
+ * `SuppressedError` has neither the code nor the message of those two errors. Callers handle the first error. The cleanup error is only
+ * mentioned in error reports.
  */
 
 /**
- * The maximum number of cleanup errors that are kept for one error. A limit is needed because many jobs can fail with the same error
- * object, such as an abort reason.
+ * The maximum number of cleanup errors that are attached to one original error. Many jobs can fail with the same error object, such as an
+ * abort reason, so without a limit that object could collect any number of cleanup errors.
  */
 const CLEAN_UPS_MAX = 3;
 const cleanUps = new WeakMap<Error, readonly unknown[]>();

@@ -1,9 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 
-/**
- * Returns whether this process may execute the file at a path. It is false for a directory, although a directory has the same permission
- * bit.
- */
+/** Returns whether this process may execute the file at a path. Returns false for a directory, even if its execute permission is set. */
 export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);

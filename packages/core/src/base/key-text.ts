@@ -46,8 +46,8 @@ export function asHex(bytes: Uint8Array): string {
 }
 
 /**
- * Formats an etcd key on one line, in a form that every command and request accepts as input. The form is either plain text, or hex escapes
- * such as `\x2f` for all bytes.
+ * Formats an etcd key on one line, so that it can be pasted into any etcd-ops command or request. The result is either plain text, or has
+ * every byte written as a hex escape such as `\x2f`.
  */
 export function keyText(key: Uint8Array): string {
   if (isPlain(key) && key[0] !== BACKSLASH) return latin1(key);

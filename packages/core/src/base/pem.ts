@@ -21,7 +21,7 @@ const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs;
 /** RFC 7468 wraps lines at 64 characters, and OpenSSL rejects longer lines in some cases. */
 const LINE_LETTERS = 64;
 const DER_SEQUENCE = 0x30;
-/** The possible first bytes of the length field in a DER structure of more than 127 bytes. Certificates and keys are that long. */
+/** The values with which the length field begins in a DER structure of more than 127 bytes. Certificates and keys exceed 127 bytes. */
 const DER_LENGTHS = [0x81, 0x82, 0x83];
 
 /**

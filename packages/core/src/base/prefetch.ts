@@ -9,11 +9,11 @@ export const READS_AHEAD = 64;
 const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
 
 export interface PrefetchOptions<Item, Value> {
-  /** The number of items that are read ahead of the one in use. */
+  /** The number of items that are read in advance while the caller processes the current item. */
   readsAhead?: number | undefined;
   /** Returns how much memory an item takes once it is read. If this function is not given, only the number of items is limited. */
   bytesOf?: (item: Item) => number;
-  /** The memory limit for the current item and the items that are read ahead. A larger item is read alone. */
+  /** The memory limit for the current item plus the items that are read ahead. An item that exceeds the limit is read by itself. */
   bytesMax?: number;
   /** Closes a value that was read ahead but never yielded, because the caller's loop ended early. */
   discard?: (value: Value) => PromiseLike<void>;
@@ -61,7 +61,8 @@ export async function* prefetch<Item, Value>(
 }
 
 /**
- * Makes a small request for each item as `prefetch` does, and returns all values in order. No request starts after the signal is aborted.
+ * Makes one small request for each item, concurrently, and returns all results in the order of the items. No request starts after the
+ * signal is aborted.
  */
 export async function fetchAll<Item, Value>(
   items: readonly Item[],

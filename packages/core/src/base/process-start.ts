@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
-/** The states zombie and dead in /proc/<pid>/stat. */
+/** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
 const ENDED = ['Z', 'X'];
 
 /**

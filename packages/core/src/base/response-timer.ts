@@ -1,8 +1,8 @@
 import { SLEEP_MS_MAX, type Clock } from './clock.ts';
 
 /**
- * The number of steps into which a timeout is divided. Each step gives the event loop one turn, and a DNS lookup, a TLS handshake and a
- * request together need about ten turns.
+ * The number of steps into which a timeout is divided. The event loop runs at least once per step, so even a stalled process gets this many
+ * iterations before the timeout. A DNS lookup, a TLS handshake and a request together need about ten iterations.
  */
 const STEPS = 20;
 const FACTOR_MAX = 100;
@@ -44,8 +44,8 @@ export class ResponseTimer implements Disposable {
   }
 
   /**
-   * Whether the timeout has expired. A polling loop should read this before each poll, and stop after that poll. It then always polls once
-   * after the timeout.
+   * Whether the timeout has expired. A polling loop should read this value before each poll. If it was true, the loop should still make
+   * that poll, and then stop. This guarantees one last poll after the timeout.
    */
   get isOver(): boolean {
     return this.#passed >= this.#steps;
@@ -101,7 +101,8 @@ export async function answerWithin<Answer>(asked: Promise<Answer>, timeoutMs: nu
 }
 
 /**
- * Sleeps in steps, as a `ResponseTimer` does, for code that uses a `Clock`.
+ * Sleeps for the length of a response timeout, using a `Clock`. Like `ResponseTimer`, it sleeps in short steps, so that time during which
+ * this process is stalled does not count.
  * @throws EtcdOpsError CANCELLED
  */
 export async function sleepForResponse(clock: Clock, timeoutMs: number, signal?: AbortSignal): Promise<void> {

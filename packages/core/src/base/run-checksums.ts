@@ -82,8 +82,8 @@ export class RunChecker {
   }
 
   /**
-   * The number of bytes that each call of `addSum` must cover, except the last call. It is undefined if the checksums use a run size that
-   * etcd-ops never writes.
+   * The number of bytes that each call of `addSum` must cover, except the last call. It is undefined if the checksums were calculated for a
+   * block size that etcd-ops never uses.
    */
   get pieceBytes(): number | undefined {
     return this.#expected.runBytes % RUN_BYTES_MIN === 0 ? RUN_BYTES_MIN : undefined;

@@ -46,7 +46,8 @@ export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   if (own !== undefined || issue.code === 'custom') return { en, zh: own?.zh ?? en };
   // Translate `invalid_type` here. Zod's Chinese text names the type of the input, but a finalized issue no longer contains the input.
   if (issue.code === 'invalid_type') return { en, zh: `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}` };
-  // Translate the following issues here too, because zod's Chinese texts leave type names in English, and omit the options of a union.
+  // Translate the following issues here too. Zod's own Chinese texts leave type names in English, and do not list the values that a union
+  // allows.
   if (issue.code === 'too_small' || issue.code === 'too_big') return limitText(issue);
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };

@@ -88,8 +88,8 @@ function tooLarge(path: string, bytesMax: number): Error {
 }
 
 /**
- * The threshold for detecting UTF-16. Zero bytes must be this many times more common at even offsets than at odd offsets, or vice versa.
- * Using a ratio tolerates a few characters, such as U+4E00, whose zero byte is on the other side.
+ * The threshold for detecting UTF-16. Zero bytes must be this many times more common at even offsets than at odd offsets, or vice versa. A
+ * ratio is used because a few characters, such as U+4E00, have their zero byte in the opposite position from ASCII characters.
  */
 const ZEROS_RATIO = 4;
 

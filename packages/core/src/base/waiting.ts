@@ -8,7 +8,7 @@ interface Pacing {
 }
 
 type Polling = Pacing & {
-  /** Whether the command can be resumed, in which case the CANCELLED error says so. */
+  /** Whether the user can resume the command after interrupting it. If so, the message of the CANCELLED error explains how. */
   isResumable?: boolean;
   /** Whether to pause before the first call. That pause is part of the timeout. */
   pausesFirst?: boolean;
@@ -16,7 +16,7 @@ type Polling = Pacing & {
 
 /**
  * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined after the timeout. `probe` is
- * always called once more after the timeout, so that a process that was suspended for the whole time still checks.
+ * always called one last time after the timeout has expired, in case this process was suspended for the whole wait.
  * @throws what `probe` throws; EtcdOpsError CANCELLED.
  */
 export async function pollUntil<Value>(

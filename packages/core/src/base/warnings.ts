@@ -4,12 +4,12 @@ import { PLAIN_SURFACE, type Surface } from './remedy/remedy.ts';
 type DoubtFacts = { key: string; others: number; reason: string };
 
 /**
- * Describes backups that are newer than the newest restorable revision. `unusable` names the first of their objects that cannot be used,
- * with the reason.
+ * Describes backups that are newer than the newest restorable revision. `unusable` names the first unusable object among these backups, and
+ * says why it cannot be used.
  */
 type LaterFacts = { capturedTo: number; unusable: string };
 
-/** A revision that etcd had reached at a time. */
+/** A revision of etcd, and a time at which etcd was seen to have reached it. */
 export type SeenRevision = { revision: number; at: string };
 
 /** Changes that could not be uploaded in time. */
@@ -20,8 +20,8 @@ export type UnstoredChanges = {
   /** The state directory or NATS server that could not be reached. If it is set, captured changes may still be waiting there for upload. */
   unreachable?: string;
   /**
-   * When the daemon that owns the unreachable state directory last ran. If a daemon has reported since then, its report overrides this
-   * warning.
+   * The last time that a daemon ran with the state directory named in `unreachable`. The warning no longer applies if a daemon has reported
+   * its status after that time.
    */
   leftAt?: string;
   /** The latest revision that etcd is known to have reached, whether or not it was captured. */
@@ -39,15 +39,15 @@ type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: st
 /** The host and time of the most recent report from a daemon or fleet. */
 type Heard = { host: string; at: string };
 
-/** The history below `revision` that a restore left out. */
+/** Describes the old key versions that a restore omitted, which are those from before `revision`. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
 
 /** A database of `bytes` that exceeds its quota. `neededBytes` is a quota that leaves space for new writes. */
 type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
 
 /**
- * The keys that Kubernetes uses for encryption at rest. If the backups include the host's files from that time, `unpack` holds the flags
- * that select those files.
+ * Names the keys that Kubernetes uses for encryption at rest. The backups may include the host's configuration files from the restored
+ * point in time. In that case, `unpack` holds the command-line flags for extracting those files.
  */
 type KeyFacts = { keys: string[]; unpack?: string[] | undefined };
 

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 const CACHE_FOLDER = 'etcd-ops-moments';
 export const CACHE_ENTRY = /^m-[0-9a-f]{32}$/;
-/** Unit of `blocks`. Source: stat(3type). */
+/** The size in bytes of the blocks that `stat` counts in its `blocks` field. Source: stat(3type). */
 const BLOCK_BYTES = 512;
 
 const registeredFolders = new Set<string>();

@@ -7,8 +7,8 @@ import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 // sync waits behind all I/O that is already queued for the disk. So background work transfers one small piece at a time, and then pauses
 // ("rests") in proportion to the time that the piece took.
 //
-// The throttle is attached to the running job, and not to a file or store. The reason is that test restores, which are throttled, share
-// their code with recoveries, which are not.
+// The throttle belongs to the running job, and not to a file or store. Test restores and real recoveries run the same code, but only test
+// restores should be throttled.
 
 const MIB = 1024 * 1024;
 /**
@@ -19,13 +19,13 @@ const PIECE_MS = 25;
 /** The minimum amount of data to write between two syncs. Callers write this much at a time. */
 export const PIECE_BYTES_MIN = MIB;
 /**
- * The largest piece of data between two syncs. A cloud volume slows down abruptly when its burst credits run out. Even at 30 MB/s, a piece
- * of this size takes much less than etcd's election timeout.
+ * The maximum amount of data to write between two syncs. A cloud volume slows down abruptly when its burst credits run out. Even at 30
+ * MB/s, syncing this much data takes far less time than etcd's election timeout.
  */
 const PIECE_BYTES_MAX = 8 * MIB;
 /**
- * The maximum factor by which the amount of data between two syncs may grow from one sync to the next. It is small because one fast sync
- * does not prove that the disk is fast. The kernel may have just flushed the data by itself.
+ * The maximum factor by which the amount of data between two syncs may grow from one sync to the next. The factor is small, because a sync
+ * can be fast even on a slow disk if the kernel has just flushed the data by itself.
  */
 const PIECE_GROWTH_MAX = 1.25;
 /** The pause for each millisecond of I/O. With this ratio, a job uses 40 % of a slow disk's time. */
@@ -34,7 +34,7 @@ const REST_RATIO = 1.5;
  * Disks of at least this speed (400 MB/s) are not throttled. A slower transfer causes a pause in proportion to the extra time that it took.
  */
 const FAST_BYTES_PER_MS = 400_000;
-/** The longest pause. Pauses cannot be aborted, so this is also the longest delay of a cancellation. */
+/** The longest pause for I/O throttling. A pause cannot be interrupted, so cancelling a job can take up to this long. */
 const REST_MS_MAX = 500;
 /**
  * The smallest transfer whose duration is used for throttling. The duration of a smaller transfer is mostly latency, and says nothing about
@@ -106,12 +106,14 @@ export class DiskPace {
     return result;
   }
 
-  /** Waits for the remaining pause. Time that the job has spent on other work counts towards the pause. */
+  /**
+   * Waits until the throttling pause after the last disk I/O is over. Time that the job has since spent on other work shortens the wait.
+   */
   async rest(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
     const untilMs = this.#restsUntilMs;
     if (untilMs - nowMs < 1 || this.isHurried()) return;
-    // Count each pause only once, because several files of a job may wait for the same pause.
+    // Several files of one job may wait for the same pause, so add each pause to the total only once.
     this.#restedMs += untilMs - Math.max(nowMs, this.#restedUntilMs);
     this.#restedUntilMs = untilMs;
     await this.#clock.sleep(untilMs - nowMs);
@@ -147,7 +149,7 @@ export function currentPace(): DiskPace | undefined {
 /** Caches, for each open file, whether the file is on a disk that etcd is known not to use. */
 const isOnOtherDisk = new WeakMap<object, boolean>();
 
-/** Returns the throttle of the current job, unless etcd is known not to use the file's disk. */
+/** Returns the I/O throttle of the current job. Returns undefined if the file is on a disk that etcd is known not to use. */
 export function paceFor(file: { fd: number }): DiskPace | undefined {
   const pace = currentPace();
   if (pace === undefined) return undefined;

@@ -1,12 +1,12 @@
-// Reads the file that records which directories etcd uses. The daemon cannot find them itself, because its systemd unit hides other
-// processes. So `init`, which runs as root, records them. They are not stored in the settings file, because earlier releases reject unknown
-// settings.
+// Reads the file that records which directories etcd uses. The daemon cannot find these directories itself, because its systemd unit hides
+// other processes. So `etcd-ops init`, which runs as root, writes them to this file. The settings file is not used for this, because
+// earlier releases of etcd-ops reject unknown settings.
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { z } from 'zod';
 import { decodeLines } from '../base/text-file.ts';
 
-/** Where a member keeps its files, in this host's paths. */
+/** The directories in which an etcd member keeps its files. The paths are as seen from the host. */
 export interface EtcdFolders {
   dataDir: string;
   walDir: string;
@@ -32,7 +32,7 @@ export function diskRecordPath(configPath: string): string {
   return join(dir, `${name}.disks.json`);
 }
 
-/** Reads the record. Returns an empty record if the file is missing or damaged. */
+/** Reads the file in which `init` recorded etcd's directories. Returns an empty record if the file is missing or damaged. */
 export function readDiskRecord(path: string): DiskRecord {
   try {
     const value: unknown = JSON.parse(decodeLines(readFileSync(path)));

@@ -33,13 +33,13 @@ const SHARE_OF_FREE = 0.1;
 /** On a disk that etcd does not use, this much stays free for a daemon's NATS and for small records. */
 const MARGIN_BYTES = 16 * MIB;
 /**
- * Files in a tmpfs may use this share of the free memory. The limit is needed because tmpfs files count against no process, so the kernel
- * would kill unrelated processes when memory runs out.
+ * Files in a tmpfs may use this share of the free memory. The kernel does not attribute tmpfs files to any process. If they filled the
+ * memory, the kernel would therefore kill unrelated processes.
  */
 const SHARE_OF_MEMORY = 0.5;
 /**
- * The threshold at which a disk is critically full, as a part of the reserved disk space. If the free space falls to this level, another
- * program is filling the disk.
+ * The free space at which a disk counts as critically full, as a fraction of the space that is reserved for etcd. If the free space falls
+ * this low, a program other than etcd-ops is filling the disk.
  */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
@@ -59,8 +59,8 @@ export interface Write {
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
   /**
-   * Returns the size of the existing files that share a size limit with this write. Measuring them requires reading directories, so it is
-   * done only if the write would use the reserved disk space, or goes to a tmpfs.
+   * Returns the size of the existing files that count towards the same size limit as this write. Measuring them requires reading
+   * directories. This function is therefore called only if the write would use the reserved disk space, or goes to a tmpfs.
    */
   heldBytes: () => number;
 }
@@ -74,7 +74,9 @@ export interface Shortage extends FreeSpace {
   isMemoryLimited: boolean;
   /** Set if the write exceeds the limit of a pod's volume, and not the space on the disk. */
   limit?: PodLimit;
-  /** The number of other jobs in the pod. It is set only if the write would fit without their files. */
+  /**
+   * The number of other jobs that run in the same pod. It is set only if the files of those jobs are the reason why the write does not fit.
+   */
   crowdedBy?: number;
 }
 
@@ -87,8 +89,9 @@ export async function readFreeSpace(directory: string): Promise<FreeSpace> {
 }
 
 /**
- * Returns a disk's measurements together with the size of its reserved space. That space is normally large enough for at least two WAL
- * files. While a snapshot is written, the minimum is one WAL file, because the snapshot is deleted soon.
+ * Returns the size and free space of a disk, together with the amount of space that is reserved for etcd. The reserved space normally fits
+ * at least two WAL files. While a temporary snapshot file is written, it needs to fit only one WAL file, because the snapshot is deleted
+ * soon.
  */
 export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
@@ -125,7 +128,7 @@ export interface WriteVerdict {
   shortage?: Shortage;
 }
 
-/** Applies the table at the top of this file to one write. */
+/** Decides whether one write fits on its disk, by the rules at the top of this file. */
 export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const { folder, bytes, kind, purpose } = write;
   if (purpose === 'restore' && kind !== 'stored') return { leftBytes: Infinity };
@@ -135,7 +138,8 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const leftBytes = space.freeBytes - reserveBytes - bytes;
   if (leftBytes >= 0 && !usesMemory) return { leftBytes };
 
-  // Count the existing files that share this write's limit as free space. Otherwise the limit would shrink as those files grow.
+  // Some existing files count towards the same size limit as this write. Treat their space as free when calculating the limit, which would
+  // otherwise shrink as those files grow.
   const heldBytes = write.heldBytes();
   const freeBytes = space.freeBytes + heldBytes;
   const neededBytes = bytes + heldBytes;

@@ -22,8 +22,8 @@ export function readDiskSpaceSync(path: string): DiskSpace {
 }
 
 /**
- * Converts the result of `statfs`. Blocks have the size `frsize` (statvfs(3)). In a directory shared by Docker Desktop, `bsize` is 256
- * times that.
+ * Converts the result of `statfs` to bytes. Block counts are in units of `frsize` (statvfs(3)). `bsize` is unreliable: in a directory
+ * shared by Docker Desktop, it is 256 times `frsize`.
  */
 function toDiskSpace({ type, bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number }): DiskSpace {
   const blockBytes = frsize || bsize;

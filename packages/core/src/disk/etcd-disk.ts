@@ -1,6 +1,6 @@
-// Determines which disks of this host etcd uses. The safeguards are turned off for a disk that etcd does not use, so a disk is reported as
-// unused only if that is certain. It is certain if this process can see all other processes, or if etcd still uses the directories that
-// `init` recorded.
+// Determines which disks of this host etcd uses. etcd-ops reserves disk space and throttles I/O to protect etcd, and turns these safeguards
+// off on disks that etcd does not use. So a disk is reported as unused only if that is certain. It is certain if this process can see all
+// other processes, or if etcd still uses the directories that `init` recorded.
 import { statSync } from 'node:fs';
 import { monotonicMs } from '../base/clock.ts';
 import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
@@ -34,7 +34,10 @@ interface Survey {
   certain: FileSystem[];
   /** The file systems that an etcd may use, or may use again later. */
   possible: FileSystem[];
-  /** All file systems that a running etcd has been seen to use. They are remembered because etcd holds no lock while it restarts. */
+  /**
+   * All file systems that a running etcd has been seen to use. etcd is detected by its file locks, so without this list it would be missed
+   * while it restarts.
+   */
   seen: Map<string, FileSystem>;
   /** Whether `possible` is complete, so that no etcd can be using any other file system. */
   isComplete: boolean;
@@ -100,8 +103,8 @@ function compareWithEtcd(
 }
 
 /**
- * Returns whether etcd still uses the recorded directories, by checking for its file locks. After etcd has moved to another disk, the old
- * directories may still exist, but their files are not locked.
+ * Returns whether etcd still uses the directories that `init` recorded, by checking for etcd's file locks. After etcd has moved to another
+ * disk, the old directories may still exist, but their files are not locked.
  */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;

@@ -10,7 +10,7 @@ export const ETCD_PROGRAM = /^(?:etcd(?!ctl|utl|-ops)|k3s|microshift)/;
 export const SCRATCH_MEMBER = 'rehearsal';
 /** The ID of the PID namespace outside all containers (`PROC_PID_INIT_INO` in Linux). */
 const HOST_PIDS = 'pid:[4026531836]';
-/** etcd locks the WAL file that it writes, and the next one. */
+/** etcd holds locks on at least two WAL files: the file that it is writing, and the preallocated next file. */
 const WAL_LOCKS_MIN = 2;
 
 export interface EtcdLocks {
@@ -21,8 +21,8 @@ export interface EtcdLocks {
   /** All devices that may contain the WAL of a running etcd. */
   possibleWals: string[];
   /**
-   * The devices that probably contain a WAL, because they have as many locked files as a WAL needs. Another program could hold those locks,
-   * though.
+   * The devices that probably contain etcd's WAL, because at least `WAL_LOCKS_MIN` files on them are locked. This is not certain, because
+   * another program could hold those locks.
    */
   likelyWals: string[];
 }

@@ -57,8 +57,8 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /**
- * Finds the mount that contains a path. The path must have no symbolic links. A mount is ignored if a later mount on one of its parent
- * directories hides it.
+ * Finds the mount that contains a path. The path must have no symbolic links. Hidden mounts are ignored: a mount becomes hidden when
+ * another file system is later mounted on one of its parent directories.
  */
 export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
   const around = mounts
@@ -116,7 +116,7 @@ export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
 export function wholeDisksBelow(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
   // The major number 0 is that of file systems without a block device, such as NFS and tmpfs.
   if (device.startsWith('0:')) return [device];
-  // Stop at a cycle, which occurs when a loop device's own mount hides its backing file.
+  // Stop at a cycle. A cycle occurs when a loop device is mounted over the directory that contains its backing file.
   if (above.includes(device)) return undefined;
   const disks = devicesBelow(device, mounts)?.map((lower) =>
     lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...above, device]),

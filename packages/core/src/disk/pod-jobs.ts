@@ -28,8 +28,8 @@ const activeJobs = new Set<PodJob>();
 let retryingJob: PodJob | undefined;
 
 /**
- * Records that the calling job uses disk space or memory, until the job ends. If the caller is not in a job, the record lasts until the
- * returned object is disposed.
+ * Marks the calling job as using disk space or memory, until the job ends. If the caller does not run inside a job, the mark is removed
+ * when the returned object is disposed.
  */
 export function markJobActive(): { job: PodJob } & Disposable {
   const running = currentJob.getStore();

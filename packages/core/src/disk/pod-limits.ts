@@ -7,8 +7,8 @@ import { allocatedBytes } from './cache-folders.ts';
 import type { LocalizedText } from '../base/localized-text.ts';
 
 /**
- * This much of a volume is kept free. The margin covers small files, and writes by worker threads, which are counted only after they
- * happen.
+ * The safety margin that is kept free on a pod's volume. It leaves space for small files, and for writes by worker threads. Such writes are
+ * counted towards the limit only after they have happened.
  */
 const MARGIN = { share: 0.05, bytesMax: 256 * 2 ** 20 };
 

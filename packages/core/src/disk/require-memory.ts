@@ -7,8 +7,8 @@ import { markJobActive, otherActiveJobs } from './pod-jobs.ts';
 /** In-memory tables may fill this share of the memory limit. The rest is for allocations that are not checked. */
 const USABLE_SHARE = 0.9;
 /**
- * The smallest table that is checked. Smaller tables are always allowed, so that a small job does not fail because another job has a large
- * table.
+ * In-memory tables below this size are always allowed, without a check of the memory limit. Otherwise a small job could fail because
+ * another job has a large table.
  */
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
@@ -24,7 +24,7 @@ export function requireMemory(bytes: number, heldBytes: number): void {
   active.job.holdsMemory = true;
   const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
   if (fits()) return;
-  // Collect garbage first, because the tables of finished jobs count until they are collected.
+  // Collect garbage first, because the in-memory tables of finished jobs count as used memory until they are collected.
   exposedGc()();
   if (fits()) return;
   const crowdedBy = otherActiveJobs(active.job).filter(({ holdsMemory }) => holdsMemory).length;

@@ -21,8 +21,8 @@ const HEARTBEAT_MS = 30_000;
 const SILENT_MS_MAX = 60 * 60_000;
 
 /**
- * The parent of this process's newest temporary directory. It is remembered for "disk full" messages, because the error of a failed write
- * includes no path.
+ * The directory in which this process most recently created a temporary directory. "Disk full" messages name it, because the system's error
+ * for a failed write includes no path.
  */
 let lastRoot: string | undefined;
 

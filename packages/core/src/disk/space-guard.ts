@@ -25,7 +25,7 @@ const CHECK_BYTES = 1024 * 1024;
 const guards = new Set<SpaceGuard>();
 const spools = new Set<string>();
 
-/** Counts the files in a daemon's spool as temporary files. */
+/** Registers a daemon's spool directory, so that the files in it count towards the disk space limit for temporary files. */
 export function registerSpool(folder: string): void {
   spools.add(resolve(folder));
 }
@@ -42,7 +42,10 @@ export class SpaceGuard implements Disposable {
   /** The bytes that `expect` has reserved, and that are not written yet. */
   #promisedBytes = 0;
 
-  /** Guards a file, or all files below a folder. The limit depends on the calling job's `Purpose` (routine work, repair or restore). */
+  /**
+   * Limits the disk space of one file, or of all files below a folder. The limit depends on whether the calling job is routine work, a
+   * repair or a restore (see `Purpose`).
+   */
   constructor(path: string, refuse: (shortage: Shortage) => EtcdOpsError, kind: 'scratch' | 'snapshot' = 'scratch') {
     this.#path = resolve(path);
     this.#refuse = refuse;
@@ -51,7 +54,9 @@ export class SpaceGuard implements Disposable {
     guards.add(this);
   }
 
-  /** Returns the guard of a path or of one of its parent directories. A permanent file has no guard. */
+  /**
+   * Returns the `SpaceGuard` that limits the disk space of this path or of one of its parent directories. Only temporary files have one.
+   */
   static around(path: string): SpaceGuard | undefined {
     const file = resolve(path);
     return [...guards].find((guard) => file === guard.#path || file.startsWith(guard.#path + sep));
@@ -73,20 +78,23 @@ export class SpaceGuard implements Disposable {
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
   }
 
-  /** Counts bytes that a worker thread has already written. A thread cannot check with the guard before it writes. */
+  /**
+   * Counts bytes that a worker thread has already written. Worker threads cannot call this object, so their writes are not checked in
+   * advance.
+   */
   wrote(bytes: number): void {
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
     this.require(0);
   }
 
-  /** Throws unless `bytes` more fit now. Cache entries are evicted first. */
+  /** Throws unless there is disk space for `bytes` additional bytes. If necessary, it first deletes cache entries to free up space. */
   require(bytes: number): void {
     const { leftBytes, shortage } = this.#applyPodLimit(bytes, this.#judgeOnDisk(bytes));
     this.#uncheckedBytes = Math.min(leftBytes, CHECK_BYTES);
     if (shortage !== undefined) throw this.#refuse(shortage);
   }
 
-  /** Checks that a write leaves enough disk space for etcd. Space that other guards have claimed with `expect` counts as used. */
+  /** Checks that a write leaves enough disk space for etcd. Space that `expect` has reserved for other temporary files counts as used. */
   #judgeOnDisk(bytes: number): WriteVerdict {
     const folder = dirname(this.#path);
     let space = readDiskSpaceSync(folder);
@@ -135,8 +143,8 @@ interface VolumeUsage {
 }
 
 /**
- * Determines why a write in a pod is rejected. If the job would fit once the pod's other jobs have ended, `crowdedBy` is set. The job then
- * restarts later instead of failing.
+ * Determines why a write does not fit in a pod's volume. If the job would fit once the pod's other jobs have ended, the result has the
+ * field `crowdedBy`. That field makes the job restart later instead of failing.
  */
 function shortageInPod(
   limit: PodLimit,

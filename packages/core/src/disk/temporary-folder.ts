@@ -4,7 +4,7 @@ import { readDiskSpaceSync } from './disk-space.ts';
 
 /** The location for large temporary files if /tmp is an in-memory file system. Source: file-hierarchy(7). */
 const ON_DISK = '/var/tmp';
-/** A host with less available memory than this cannot spare any for temporary files. */
+/** If the host has less available memory than this, large temporary files should not go to an in-memory file system. */
 const MEMORY_BYTES_MIN = 512 * 2 ** 20;
 
 /** Defines where the command or service in this process keeps its temporary files. */

@@ -12,8 +12,8 @@ export type Purpose = 'routine' | 'repair' | 'restore';
 const purposes = new AsyncLocalStorage<Purpose>();
 
 /**
- * Runs work with a `Purpose`, which sets its disk space limit and throttling. Jobs that the work starts in this process inherit the
- * purpose.
+ * Runs `work` as routine work, a repair or a restore. This purpose determines how much disk space the work may use, and whether its I/O is
+ * throttled. Jobs that `work` starts in this process inherit the purpose.
  */
 export function workingFor<Result>(purpose: Purpose, work: () => Result): Result {
   return purposes.run(purpose, work);

@@ -18,8 +18,8 @@ export async function tryClone(source: string, target: string): Promise<boolean>
   try {
     await copyFile(source, target, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE_FORCE);
   } catch {
-    // No cleanup is needed, because Node removes a target that it created. The error is ignored, because the caller's plain copy will
-    // either succeed or give a better error.
+    // Ignore the error. The caller falls back to a normal copy, which will either succeed or give a better error. If Node created the
+    // target file, it has already removed it again.
     return false;
   }
   try {

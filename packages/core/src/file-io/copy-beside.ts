@@ -23,9 +23,9 @@ export interface CopyBesideOptions {
    */
   writtenBytes?: number | undefined;
   pieceBytes: number;
-  /** Receives the pieces in file order. If it throws, the copy stops. */
+  /** Called for each copied chunk of the file, in file order. If it throws, the copy stops. */
   onPiece: (piece: CopiedPiece) => void;
-  /** The caller needs a CPU core for itself until this promise resolves. */
+  /** Until this promise resolves, the caller is doing other work and needs one CPU core for itself. */
   busyUntil?: Promise<void> | undefined;
   signal?: AbortSignal | undefined;
 }

@@ -5,10 +5,10 @@ export interface CopyJob {
   target: number;
   /** Size of the source. */
   bytes: number;
-  /** The offset from which bytes are read but not written. */
+  /** Only the bytes before this offset are written to the target. The rest of the source is only read. */
   writtenBytes: number;
   pieceBytes: number;
-  /** A shared counter with the index of the first piece that no thread has taken. */
+  /** A counter that the threads share. It holds the index of the next chunk of the file that no thread has started to copy. */
   next: Int32Array<SharedArrayBuffer>;
 }
 

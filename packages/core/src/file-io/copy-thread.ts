@@ -6,12 +6,15 @@ import type { CopiedPiece, CopyJob } from './copy-job.ts';
 /** The size of one read. It is small enough for the data to stay in the CPU cache until it is written. */
 const CHUNK_BYTES = 256 * 1024;
 /**
- * The size of one write. The kernel's own file copy uses the same size. Larger writes take twice as long in a virtual machine, because
- * Linux allocates larger blocks of memory for them. It must often reclaim those blocks from the host first.
+ * The size of one write. The kernel's own file copy uses the same size. In a virtual machine, larger writes take twice as long. Linux
+ * allocates larger blocks of memory for such writes, and often has to get that memory back from the hypervisor first.
  */
 const WRITE_BYTES = 64 * 1024;
 
-/** A worker thread of `copyBeside`, which copies pieces until none is left. Nothing else runs on this thread, so it may block. */
+/**
+ * The job of this worker thread, which `copyBeside` starts. The thread copies chunks of a file until none is left. Nothing else runs on
+ * this thread, so it may block.
+ */
 const { source, target, bytes, writtenBytes, pieceBytes, next } = workerData as CopyJob;
 const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
 
@@ -20,7 +23,7 @@ for (let index = Atomics.add(next, 0, 1); index * pieceBytes < bytes; index = At
   parentPort!.postMessage(copyPiece(index));
 }
 
-/** Copies one piece. The piece is shorter than usual if the file ends early. */
+/** Copies the chunk of the file that has this index. The chunk is shorter than `pieceBytes` if the file ends within it. */
 function copyPiece(index: number): CopiedPiece {
   const start = index * pieceBytes;
   const end = Math.min(bytes, start + pieceBytes);

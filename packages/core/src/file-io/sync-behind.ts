@@ -8,8 +8,8 @@ import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
  */
 const SYNC_BYTES = 32 * 1024 * 1024;
 /**
- * A throttled job may keep writing during a sync only on a fast disk. A disk counts as fast if the throttle allows this many bytes between
- * two syncs.
+ * A throttled job may keep writing during a sync only if the disk is fast. The throttle allows more data between two syncs on a faster
+ * disk. The disk counts as fast once that amount has reached this many bytes.
  */
 const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 
@@ -33,8 +33,8 @@ export class SyncBehind implements AsyncDisposable {
     const pace = this.#pace;
     const bytes = position - this.#syncedFrom;
     if (pace !== undefined) {
-      // Sync slightly before the throttle's limit is reached. Writes seldom add up to exactly that limit, and one more write could double
-      // the amount to sync.
+      // The throttle limits how much is written between two syncs. Sync slightly before that limit is reached, because writes seldom add up
+      // to exactly the limit, and one more write could double the amount to sync.
       if (bytes < pace.pieceBytes - PIECE_BYTES_MIN / 4) return;
       await this.#syncing;
       await pace.rest();
@@ -68,8 +68,8 @@ export class SyncBehind implements AsyncDisposable {
 }
 
 /**
- * Returns whether to sync a file while it is being written. A throttled job also syncs temporary files, because the kernel would otherwise
- * write them in one burst.
+ * Returns whether to sync a file repeatedly while it is being written. If the job's I/O is throttled, even temporary files are synced.
+ * Otherwise the kernel would flush them to disk in one large burst.
  */
 export function isSyncedBehind(path: string, { isDurable }: { isDurable?: boolean | undefined }): boolean {
   return isDurable !== false || (currentPace() !== undefined && sharesDeviceWithEtcd(path) !== 'no');

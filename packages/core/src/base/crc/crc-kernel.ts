@@ -44,8 +44,8 @@ const WINDOW = 32 * 1024;
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
 /**
- * The indexes of the local variables in the WebAssembly functions. In `lookUp`, the third parameter is the CRC state. In `fold`, it is a
- * pointer to the earlier words.
+ * The indexes of the local variables in the generated WebAssembly functions. The third parameter of `lookUp` holds the CRC state. The third
+ * parameter of `fold` points to the 128-bit words that precede the current word.
  */
 const STATE = 2;
 const EARLIER = 2;

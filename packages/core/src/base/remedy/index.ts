@@ -1,4 +1,5 @@
-// This is a separate entry point, so that the help and the console's pages can use it without loading the rest of core.
+// This folder is a separate entry point of the package. The `--help` code and the web console can thus import it without loading the rest
+// of core.
 export { PLAIN_SURFACE } from './remedy.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from './shell-command.ts';
 export { formatBytes } from './format-bytes.ts';

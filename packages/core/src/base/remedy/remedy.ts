@@ -27,7 +27,8 @@ export function shellSurface(flagsFor: (words: readonly string[]) => readonly st
 }
 
 /**
- * The `Surface` for logs, stored records and NATS messages. It adds no flags to commands, because it is not known who will read the text.
+ * Formats suggested commands for logs, stored records and NATS messages. It adds no connection flags to the commands, because the right
+ * flags depend on who reads the text.
  */
 export const PLAIN_SURFACE = shellSurface(() => []);
 

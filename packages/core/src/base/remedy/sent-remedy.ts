@@ -1,6 +1,6 @@
 import { PLAIN_SURFACE, type Surface } from './remedy.ts';
 
-/** One suggested command or option inside a text, with its offset in the text as `PLAIN_SURFACE` renders it. */
+/** A command or option that a message suggests to the user, with its offset in the plain form of that message (see `PLAIN_SURFACE`). */
 type Part = [offset: number, kind: keyof Surface, first: string, ...more: (string | number)[]];
 
 /**

@@ -46,13 +46,14 @@ export interface BlockCacheOptions {
 
 /**
  * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. In a long-lived database, a tree's
- * pages are scattered, so loading a block for each 4 KiB page would read sixteen times too much. A whole block is therefore read only for
- * sequential access, when the page follows the previous page or a cached block. Other uncached pages are read individually.
+ * pages are scattered, so loading a block for each 4 KiB page would read sixteen times too much. A whole block is therefore read only if
+ * access looks sequential: the requested page comes directly after the last page read, or directly after a cached block. Other uncached
+ * pages are read individually.
  */
 export class BlockCache implements PageSource {
   readonly path: string;
   readonly pageSize: number;
-  /** The number of pages in the file. A writer increases it as it appends. */
+  /** The number of pages in the file. `BoltWriter` increases this number when it appends pages. */
   highWaterMark: number;
   readonly #descriptor: number;
   readonly #lower: LowerReader | undefined;

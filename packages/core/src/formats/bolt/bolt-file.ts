@@ -12,8 +12,8 @@ export interface BoltFileOptions {
   /** The size of the block cache. The default is 8 MiB. */
   cacheBytes?: number;
   /**
-   * The number of bytes after the database. An etcd snapshot has 32, which hold its SHA-256. By default, the number is derived from the
-   * file's size.
+   * The number of extra bytes at the end of the file, after the last database page. An etcd snapshot has 32 such bytes, which hold its
+   * SHA-256. By default, the number is derived from the file's size.
    */
   trailerBytes?: 0 | 32;
   /** A read-only base file that supplies the first pages, if this file is an overlay that holds only meta pages and appended pages. */

@@ -30,8 +30,8 @@ const ROOT_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface BoltWriterOptions {
   /**
-   * Writes pages in the background. A caller that appends a lot of data must await `settle(1)` regularly to bound memory, and must finish
-   * with `commitAsync`.
+   * Whether pages are written in the background. A caller that appends a lot of data must then await `settle(1)` regularly to limit memory
+   * use, and must finish with `commitAsync`.
    */
   writeBehind?: boolean;
   /** A read-only base file that supplies the existing pages. This file is then an overlay with only meta pages and appended pages. */

@@ -65,7 +65,10 @@ export class Bucket {
     return new Cursor(this.#source, this.rootPage, this.#inline);
   }
 
-  /** All leaves with keys >= `fromKey`, in key order. A view is valid until the next step or any other read of this file. */
+  /**
+   * Yields the leaf pages that hold keys >= `fromKey`, in key order. Each `LeafView` is valid only until the next iteration, or until any
+   * other read of this file.
+   */
   *leaves(options: { fromKey?: Uint8Array } = {}): Generator<LeafView, void, undefined> {
     if (this.#inline === undefined) {
       yield* scanLeaves(this.#source, this.rootPage, options.fromKey);

@@ -128,7 +128,10 @@ class Check {
     for (let page = list.page; page < list.page + list.pageCount; page++) this.#see(page);
   }
 
-  /** Walks one tree, depth first. It keeps only the unvisited siblings along the current path in memory, at most one branch per level. */
+  /**
+   * Walks one tree, depth first. The only pages that it keeps in memory are the unvisited siblings along the current path. For each level
+   * of the tree, these are the children of one branch page at most.
+   */
   async #walk(root: number): Promise<void> {
     const page = new Page();
     const pending: Visit[] = [{ id: root, depth: 0, from: undefined, below: undefined }];

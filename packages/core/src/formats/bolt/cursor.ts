@@ -12,7 +12,7 @@ export class Cursor {
   #depth = 0;
   #valid = false;
 
-  /** For an inline bucket, `inline` is its page, and nothing is read. */
+  /** For an inline bucket, pass the bucket's embedded page as `inline`. The cursor then reads nothing from the file. */
   constructor(source: PageSource, rootPage: number, inline?: Page) {
     this.#source = source;
     this.#rootPage = rootPage;

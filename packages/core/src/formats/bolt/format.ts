@@ -19,7 +19,7 @@ export const FREELIST_PAGE = 0x10;
 
 /** Flag of a leaf element whose value is a bucket. */
 export const BUCKET_ELEMENT = 0x01;
-/** A bucket value: `root page u64 | sequence u64`; root 0 means that a leaf page follows inline. */
+/** The size of a bucket's header: `root page u64 | sequence u64`. A root page of 0 means that the bucket's leaf page follows inline. */
 export const BUCKET_HEADER_BYTES = 16;
 
 export const KEY_BYTES_MAX = 32_768;

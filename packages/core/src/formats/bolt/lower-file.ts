@@ -8,7 +8,7 @@ const PART_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
  * A read-only database file (the "lower" file) that supplies the first pages of another file (the "upper" file), as in an overlay file
- * system. A writer never changes existing pages, so the upper file holds only its meta pages and the appended pages.
+ * system. `BoltWriter` never changes existing pages, so the upper file needs to hold only its own meta pages and the appended pages.
  */
 export interface LowerFile {
   path: string;
@@ -34,8 +34,8 @@ export class LowerReader implements Disposable {
   readonly #descriptor: number;
   readonly #runs: SingleRuns | undefined;
   /**
-   * Caches the two most recent verified reads, newest first. One would not be enough, because a scan alternates between a branch page and
-   * its leaves, which are stored before it.
+   * Caches the two most recently verified parts of the file, newest first. Caching one part would not be enough: a scan alternates between
+   * a branch page and that branch's leaves, and the leaves are stored earlier in the file.
    */
   #parts: [Part, Part] = [
     { offset: 0, bytes: 0 },

@@ -8,7 +8,7 @@ import { WindowFlights, type Window } from './window-flights.ts';
 import type { Page } from './page.ts';
 import { SpaceGuard } from '../../disk/space-guard.ts';
 
-/** The size of one write. Larger writes are slower, because the kernel has to find larger pieces of memory for them. */
+/** The size of one write. Larger writes are slower, because the kernel has to find larger blocks of memory for them. */
 const WINDOW_BYTES = 1024 * 1024;
 const READ_CACHE_BYTES = 1024 * 1024;
 

@@ -13,13 +13,13 @@ import {
 
 const NOTHING = Buffer.alloc(0);
 
-/** A leaf page as a scan presents it. The page and its buffers are valid only until the scan advances. */
+/** A leaf page, as yielded by a scan of a bucket. The page and its buffers are valid only until the scan advances. */
 export interface LeafView {
   readonly id: number;
   readonly count: number;
   /** The index of the first entry that belongs to the scan. It is above 0 only in the leaf that contains `fromKey`. */
   readonly first: number;
-  /** Whether entry i + 1 begins where entry i ends, as bbolt always writes it. `run` can then return several entries as one slice. */
+  /** Whether the entries are stored back to back, as bbolt always writes them. If so, `run` can return several entries as one slice. */
   readonly contiguous: boolean;
   /** Bytes of the page, overflow included. */
   readonly byteLength: number;

@@ -15,7 +15,7 @@ export interface RightEdgeOptions {
   dropFrom?: Uint8Array | undefined;
   /** Lets the leaves that `appendRows` and `appendEntries` create span several pages, if that saves space. */
   isDense?: boolean | undefined;
-  /** Called with the new root page at the end. */
+  /** Called with the id of the bucket's new root page when `finish` has written the tree. */
   onFinish: (rootPage: number) => void;
 }
 
@@ -53,9 +53,9 @@ export class RightEdge {
   }
 
   /**
-   * Appends the rows [fromRow, toRow) of a block. This is the fast path of a restore.
-   * @throws EtcdOpsError BOLT_DAMAGED if the first key is not above `lastKey`. The other keys are not checked, because rows in a block
-   * always ascend.
+   * Appends the key versions (rows) with the indexes [fromRow, toRow) in a `RowBlock`. This is the fast path of a restore.
+   * @throws EtcdOpsError BOLT_DAMAGED if the first key is not above `lastKey`. The other keys are not checked, because the keys in a
+   * `RowBlock` always ascend.
    */
   appendRows(block: RowBlock, fromRow: number, toRow: number): void {
     assert(fromRow >= 0 && toRow <= block.rowCount, `rows ${fromRow} to ${toRow} of ${block.rowCount}`);
@@ -142,7 +142,8 @@ function takeSpineApart(
     });
     next = page.child(onPath);
   }
-  // Levels are added from the top down, because the children of a lower level come after those of all higher levels in key order.
+  // Add the tree's levels to the builder from the top down. This keeps the key order, because the subtrees collected on a lower level have
+  // higher keys than those collected on the levels above.
   spine.forEach(({ keys, children }, index) => {
     const level = spine.length - 1 - index;
     keys.forEach((key, child) => builder.addChild(level, key, children[child]!));

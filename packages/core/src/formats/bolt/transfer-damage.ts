@@ -6,8 +6,8 @@ import { readMetaPages } from './meta.ts';
 const TRAILER_BYTES = 32;
 const HEAD_BYTES = 8 * 1024 * 1024;
 /**
- * A file is considered to have been transferred as text if this many consecutive line feeds are all preceded by a carriage return. In
- * binary data, that is true of only one line feed in 256.
+ * A file is considered to have been transferred in text mode if this many line feeds in a row each have a carriage return before them. In
+ * intact binary data, only one line feed in 256 follows a carriage return.
  */
 const LINE_ENDS_MIN = 8;
 const AGAIN = {

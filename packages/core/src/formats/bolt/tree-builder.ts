@@ -35,22 +35,24 @@ interface Level {
 }
 
 /**
- * Builds the B+tree of a restore. It grows the tree from the bottom up at its right edge, in one pass, and keeps only one
- * leaf and one branch per level in memory.
+ * Builds the B+tree for a restored database. It grows the tree from the bottom up at its right edge, in one pass, and keeps only one leaf
+ * and one branch per level in memory.
  *
- * Entries come in key order and fill a leaf. A full leaf is written and becomes a child that waits on level 0; when the
- * children waiting on a level no longer fit into one branch, a branch is written over them and waits one level higher:
+ * Entries arrive in key order, and fill a leaf. A full leaf is written to the file, and then waits on level 0 for a parent page. When the
+ * waiting pages of a level no longer fit into one branch page, a branch page is written as their parent. That branch page in turn waits on
+ * the next higher level:
  *
  *     level 1   [branch] [branch]                        waiting for a parent
  *     level 0              .. under the branches ..      [leaf] [leaf] [leaf]
  *     leaf in progress                                                         entry entry
  *
- * To continue an existing tree, its right spine is taken apart first (`right-edge.ts`): the last leaf's entries go into the
- * leaf in progress, and on each level wait the children of the spine's branch that lie to the left of the spine. All other
- * pages of the old tree stay where they are.
+ * The builder can also continue an existing tree. `right-edge.ts` first dissolves the pages on the path from the root to the last leaf. The
+ * entries of that leaf become the leaf in progress. The other children of each branch on the path become the waiting pages of their level.
+ * All other pages of the old tree stay where they are.
  *
- * bbolt requires that only the root leaf is empty, and that no branch has a single child. So a full level holds back its last
- * two children, and a level that ends with one child takes back the children of its left neighbour (`#takeBack`).
+ * bbolt allows no empty leaf except the root, and no branch with a single child. So when a branch is written for a full level, the last two
+ * pages are left waiting for the next branch. If a level still ends with a single waiting page, the branch to its left is dissolved, and
+ * that branch's children wait again (`#takeBack`).
  */
 export class TreeBuilder {
   readonly #pages: PageWriter;
@@ -72,7 +74,9 @@ export class TreeBuilder {
     this.#leaf.copyData(value, 0, value.length);
   }
 
-  /** Adds the rows [from, to) of a block. All rows that fit into the current leaf are copied in one operation. */
+  /**
+   * Adds the key versions (rows) with the indexes [from, to) in `block`. All that fit into the current leaf are copied in one operation.
+   */
   appendRows(block: RowBlock, from: number, to: number): void {
     const { data, offsets } = block;
     const leaf = this.#leaf;

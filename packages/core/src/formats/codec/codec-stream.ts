@@ -81,8 +81,8 @@ function createDecompressor(codec: Codec): Transform {
 }
 
 /**
- * Converts an error of the compression library, such as `incorrect header check`, to OBJECT_DAMAGED. Errors of the source are returned
- * unchanged.
+ * Converts an error of the compression library, such as `incorrect header check`, to OBJECT_DAMAGED. Errors from the input stream are
+ * returned unchanged.
  */
 function asDamage(codec: Codec, error: Error): Error {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';

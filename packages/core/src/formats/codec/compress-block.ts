@@ -47,7 +47,8 @@ export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number)
 function inflate(codec: Exclude<Codec, 'none'>, bytes: Buffer, plainBytes: number): Buffer {
   // Use a limit of at least 1. A compressed block may be empty, but zlib rejects a limit of 0.
   const maxOutputLength = Math.max(plainBytes, 1);
-  // Make the chunk one byte larger than the block. The whole output then fits into one chunk, and need not be copied again.
+  // Make zlib's output buffer one byte larger than the decompressed block. The whole output then fits into one buffer, and need not be
+  // copied again.
   const options = {
     maxOutputLength,
     chunkSize: Math.min(Math.max(plainBytes + 1, constants.Z_MIN_CHUNK), CHUNK_BYTES_MAX),

@@ -24,15 +24,15 @@ export interface RaftFiles {
   /** The records at the start of the first WAL segment. The segment is padded with zeros to `walFileBytes`. */
   wal: Buffer;
   walFileBytes: number;
-  /** The raft snapshot. Its index is that of the log entry that adds the final member. */
+  /** The raft snapshot. Its index is that of the log entry that adds the last of the cluster's members. */
   snap: Buffer;
   snapName: string;
 }
 
 /**
  * Encodes the raft log and snapshot of a member of a new cluster, byte for byte as etcd's `snapshot restore` writes them. The raft history
- * contains one committed configuration change per member, followed by a snapshot. `term` sets only the term in the hard state, as if
- * elections had failed. The log entries keep their term.
+ * contains one committed configuration change per member, followed by a snapshot. The option `term` changes only the term in raft's
+ * HardState, as a series of failed elections would. It does not change the term of the log entries.
  */
 export function encodeRaftFiles(
   membership: Membership,

@@ -4,7 +4,8 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { ProtoError, ProtoMessage, readProto } from './proto-reader.ts';
 
 /**
- * The size limit for a raft snapshot file. The file may contain the keys of etcd's v2 API, but no maintained cluster has this much v2 data.
+ * The size limit for a raft snapshot file. Such a file can be large if it contains the keys of etcd's v2 API, but no cluster that is still
+ * maintained has this much v2 data.
  */
 const RAFT_SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024;
 const MEMBER_PATH = /^([0-9a-f]{1,16})$/;
@@ -64,7 +65,10 @@ function readVoters(confState: Buffer): bigint[] {
   return voters;
 }
 
-/** Follows Root > "0" > "members" in the JSON. Its numbers are small and its ids are strings, so JSON.parse loses no precision. */
+/**
+ * Reads the members from the JSON of etcd's v2 store, at Root > "0" > "members". `JSON.parse` loses no precision here, because the 64-bit
+ * ids are stored as strings and all numbers are small.
+ */
 function readMembers(json: Buffer): RaftSnapshot['members'] {
   const directory = child(
     child(child(JSON.parse(json.toString('utf8')), 'Root'), 'Children', '0'),

@@ -13,7 +13,10 @@ const BYTES_MAX = 4 * 1024 * 1024;
 
 /** A file in a data directory that records which restore created the directory. */
 export interface Receipt {
-  /** The id of the restore request. It prevents another restore into the same directory from mistaking this result for its own. */
+  /**
+   * The id of the restore request. Another restore into the same directory compares this id, and so does not mistake the recorded result
+   * for its own.
+   */
   id: string;
   /** The restore's result as JSON. */
   result: Record<string, unknown>;
@@ -28,17 +31,24 @@ export interface WantedReceipt<Report> {
   resultOf: (report: Report) => Receipt['result'];
 }
 
-/** Writes the receipt; it becomes durable together with its directory. */
+/**
+ * Writes the receipt, a file that records which restore created this data directory. The file becomes durable when its directory is synced.
+ */
 export async function writeReceipt(dataDir: string, receipt: Receipt): Promise<void> {
   await writeReceiptIn(join(dataDir, 'member'), receipt);
 }
 
-/** Reads the receipt of the restore that created a data directory. Returns undefined if there is no readable one. */
+/**
+ * Reads the receipt, a file that records which restore created this data directory. Returns undefined if the file is missing or unreadable.
+ */
 export async function readReceipt(dataDir: string): Promise<Receipt | undefined> {
   return await readReceiptIn(join(dataDir, 'member'));
 }
 
-/** Writes the receipt into the given directory. It is used for a restore to a file, whose receipt is stored next to that file. */
+/**
+ * Writes the receipt (the record of a restore) directly into `directory`. This is for a restore whose output is a single file: the receipt
+ * is stored next to that file.
+ */
 export async function writeReceiptIn(directory: string, { id, result }: Receipt): Promise<void> {
   const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result });
   await writeFileAtomic(join(directory, RECEIPT_NAME), Buffer.from(`${text}\n`));

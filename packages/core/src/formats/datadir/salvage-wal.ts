@@ -13,7 +13,7 @@ export interface LogEntry {
   /** Whether the entry holds a client request, rather than a membership change or the empty entry of a new leader. */
   isRequest: boolean;
   path: string;
-  /** Position of its frame in the segment. */
+  /** The byte offset of the entry's record in the WAL segment. */
   offset: number;
   bytes: number;
 }
@@ -26,7 +26,7 @@ export interface SalvagedWal {
    * unreadable part of the log might have overwritten.
    */
   runs: LogEntry[][];
-  /** The highest index that a record shows as committed. */
+  /** The highest commit index found in the recovered WAL records. */
   commit: number;
   /**
    * The commit index before the final batch of entries. etcd syncs each batch before it writes the next, so a power failure can leave only
@@ -46,22 +46,22 @@ interface WalRecord {
   type: number;
   crc: number;
   data: Buffer | undefined;
-  /** The size of the record's frame in the WAL segment. */
+  /** The number of bytes that the record occupies in the WAL segment, including its length field and padding. */
   bytes: number;
 }
 
 /** WAL frames begin at offsets that are multiples of this number. */
 const FRAME_ALIGNMENT = 8;
 const ZEROS = Buffer.alloc(64 * 1024);
-/** Every record begins with the tag of its type. */
+/** The first byte of every WAL record, which is the protobuf tag of the record's `type` field. */
 const TYPE_TAG = 0x08;
 /** The term of a cluster's bootstrap entries. No other entry has it, because the first election increases the term. */
 const BOOTSTRAP_TERM = 1;
 
 /**
  * Recovers every record with a valid checksum from a damaged etcd WAL, including records after the damage. Each record's CRC continues from
- * the previous record's CRC, so the first record after the damage cannot be verified. Its stored CRC is still used to verify the next
- * record.
+ * the previous record's CRC, so the first record after the damage cannot be verified. However, the CRC stored in that record makes it
+ * possible to verify the record after it.
  */
 export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
   const log = new RunBuilder();
@@ -198,7 +198,10 @@ class RunBuilder {
     this.#commit = Math.max(this.#commit, commit);
   }
 
-  /** Handles a snapshot record. A snapshot that does not match this log's own entries came from a leader, and supersedes those entries. */
+  /**
+   * Handles a WAL record that marks a raft snapshot. If the snapshot does not match the entries in this log, it was sent by the leader, and
+   * supersedes those entries.
+   */
   #addSnapshot(index: number, term: number): void {
     if (index === 0) return;
     if (term === BOOTSTRAP_TERM) this.#isRestored = true;

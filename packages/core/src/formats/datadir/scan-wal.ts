@@ -6,7 +6,7 @@ import { ProtoError, ProtoMessage } from './proto-reader.ts';
 import { WAL_LENGTH_FIELD_BYTES, WAL_RECORD_TYPES, walLengthField, walPadding } from './wal-format.ts';
 import type { WalSegment } from './wal-segments.ts';
 
-/** etcd writes in sectors of this size. If one sector of a record is all zeros, it never reached the disk (etcd server/storage/wal). */
+/** etcd writes in sectors of this size. A sector of a record that contains only zeros never reached the disk (etcd server/storage/wal). */
 const SECTOR_BYTES = 512;
 
 export interface WalSnapshotMark {

@@ -27,7 +27,7 @@ export interface BucketSink {
 export interface StoreBucketsOptions {
   membership: Membership;
   target: EtcdTarget;
-  /** All rows of the bucket `lease`, ascending. */
+  /** All entries of the bbolt bucket `lease`, in ascending key order. */
   leases: readonly BucketEntry[];
   /** Omits alarms: a NOSPACE alarm in the snapshot would keep the restored cluster read-only. */
   clearAlarms?: boolean;
@@ -70,8 +70,8 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
   const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
   const kept = before
     .filter(({ key }) => !dropped.includes(latin1(key)))
-    // Lower `storageVersion` to the etcd version that will use the file. etcd 3.6 refuses to start from a 3.7 file, although only this
-    // value differs.
+    // Lower `storageVersion` to the etcd version that will use the file. etcd 3.6 refuses to start from a file written by 3.7, although the
+    // two formats differ only in this value.
     .map((row) => (latin1(row.key) === 'storageVersion' ? notAbove(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
@@ -83,8 +83,8 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
 }
 
 /**
- * Returns the entries of the bucket `cluster`, with the cluster version lowered to the target's version. etcd treats a higher cluster
- * version as a downgrade, and refuses to boot.
+ * Returns the entries of the bucket `cluster`, with the cluster version lowered to the etcd version that will use the restored data. If the
+ * cluster version were higher than its own, etcd would see a downgrade and refuse to start.
  */
 function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): BucketEntry[] {
   return before.map((row) => (latin1(row.key) === 'clusterVersion' ? notAbove(target, row) : row));

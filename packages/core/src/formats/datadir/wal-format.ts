@@ -12,9 +12,9 @@ export const WAL_RECORD_TYPES = { metadata: 1, entry: 2, hardState: 3, crc: 4, s
 export const ENTRY_CONFIG_CHANGE = 1;
 
 /**
- * Encodes the records of a segment. A frame is `length field u64 LE | record | zeros up to a multiple of 8`. The length field holds the
- * record's length in its low 56 bits and, when there are p > 0 bytes of padding, 0x80 | p in its top byte. A record is {1: type, 2: crc, 3:
- * data}; its crc is the running CRC-32C over the data of all records up to and including it.
+ * Encodes the records of a WAL segment. Each record is stored as `length field u64 LE | record | zeros up to a multiple of 8`. The low 56
+ * bits of the length field hold the record's length. If there are p > 0 bytes of padding, the field's top byte is 0x80 | p. A record has
+ * the protobuf fields {1: type, 2: crc, 3: data}. Its crc is the running CRC-32C over the data of this record and all earlier records.
  */
 export class WalEncoder {
   readonly #frames: Buffer[] = [];

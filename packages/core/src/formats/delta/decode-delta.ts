@@ -46,7 +46,7 @@ const HASH_STEP_BYTES = 8 * 1024 * 1024;
 
 /**
  * Decodes a whole delta and checks all of it: SHA-256 first, then every structure, count, revision and digest. The result can be trusted.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check, LIMIT_EXCEEDED, CANCELLED.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function decodeDelta(bytes: Buffer, options: DecodeDeltaOptions = {}): Promise<DecodedDelta> {
   const yielder = new Yielder({ signal: options.signal });

@@ -36,7 +36,10 @@ export interface BlockInput {
   lastRevision: number;
 }
 
-/** Encodes a block as its header, stored bytes and padding, which are written to the object in this order. */
+/**
+ * Encodes one block of a delta. Returns the block's header, its (possibly compressed) content and its padding, in the order in which they
+ * are written.
+ */
 export function encodeBlock(
   block: BlockInput,
   compressionLevel?: number,
@@ -131,7 +134,7 @@ export function checkStoredBlock(
 /**
  * Decodes the block at the start of `bytes`, which must contain the whole block and its padding. For an uncompressed block, the result is a
  * view of `bytes`. `crc: false` skips the CRC of the stored bytes, for a caller that compares every byte with another copy anyway.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function decodeBlock(
   bytes: Buffer,

@@ -23,7 +23,7 @@ export function assertDeltaHash(found: string, footer: DeltaFooter): void {
   }
 }
 
-/** Checks that header and footer belong to one object. `bytes` begins with the header. */
+/** Checks that a header and a footer belong to the same delta. `bytes` begins with the header. */
 export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
   const header = decodeDeltaHeader(bytes);
   const same =
@@ -152,7 +152,7 @@ function assertTable(header: BlockHeader, found: number, expected: number, foote
   throw damagedDelta(offset, `a table has ${found} entries, but the footer records ${expected}`);
 }
 
-/** Runs the decoder of an embedded format, and adds the position in the delta to its error. */
+/** Runs `decode`, which decodes one part of a delta. If it fails, the error is rethrown with that part's position in the delta. */
 export function asDamage<T>(offset: number, rule: string, decode: () => T): T {
   try {
     return decode();

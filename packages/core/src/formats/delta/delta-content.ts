@@ -19,9 +19,12 @@ const IDENTITY_BYTES = 40;
 const PREFIX_BYTES = 16;
 
 /**
- * The SHA-256 of a delta's content, independent of compression. It covers the cluster id u64, timeline u64, first revision u64 and epoch
- * (16 bytes). It then covers each rows block, the leases and the times, each as type u64, uncompressed length u64 and the uncompressed
- * bytes. Two uploaders that build a delta from the same events get the same hash, even with different compression libraries.
+ * The SHA-256 of a delta's content, independent of compression. Two uploaders that build a delta from the same events get the same hash,
+ * even with different compression libraries.
+ *
+ * The hash first covers the cluster id u64, timeline u64, first revision u64 and epoch (16 bytes). It then covers the delta's blocks: the
+ * key changes (rows), the lease records and the observation times. Each block is hashed as its type u64, its uncompressed length u64 and
+ * its uncompressed bytes.
  */
 export class DeltaContentHash {
   readonly #hash = createHash('sha256');

@@ -24,8 +24,8 @@ export async function digestOfRevisionIn(
 }
 
 /**
- * Hashes the rows of a range of revisions, in order to compare two deltas. The hash does not depend on how the rows are divided into
- * blocks. It is faster than a RevisionDigest, because it hashes many rows per call. The result is never stored.
+ * Hashes the puts and deletes in a range of revisions, in order to compare two deltas. The hash does not depend on how the changes are
+ * divided into blocks. This is faster than using `RevisionDigest`, because many changes are hashed per call. The result is never stored.
  */
 export async function digestOfSpan(
   reader: DeltaReader,
@@ -39,8 +39,8 @@ export async function digestOfSpan(
     const [first, end] = [block.firstRowAbove(from - 1), block.firstRowAbove(to)];
     const lengths = new Uint32Array(end - first);
     for (let row = first; row < end; row++) {
-      // Also hash each row's length and whether it is a delete. A delete and a put can consist of the same bytes, with only the boundary
-      // between key and value differing.
+      // Also hash the length of each change, and whether it is a delete. Otherwise a delete and a put could get the same hash, because they
+      // can consist of the same bytes and differ only in where the key ends.
       lengths[row - first] = (offsets[row + 1]! - offsets[row]!) * 2 + (block.isTombstone(row) ? 1 : 0);
     }
     bytes.update(data.subarray(offsets[first], offsets[end]));

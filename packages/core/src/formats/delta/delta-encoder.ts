@@ -84,7 +84,7 @@ export class DeltaEncoder {
     );
   }
 
-  /** The revision of the last row added; 0 before the first. */
+  /** The revision of the most recently added put or delete, or 0 if none has been added. */
   get lastRevision(): number {
     return this.#sequence.lastRevision;
   }
@@ -110,9 +110,9 @@ export class DeltaEncoder {
   }
 
   /**
-   * Records that `revision` and all earlier revisions had been seen at `observedMs`. The times in a delta never decrease, so if the clock
-   * was set back, the latest time recorded so far is used instead. If a revision is given several times, the time from the first call
-   * applies.
+   * Records that etcd-ops had received `revision` and all earlier revisions from etcd by the time `observedMs`. The times in a delta never
+   * decrease, so if the clock was set back, the latest time recorded so far is used instead. If a revision is given several times, the time
+   * from the first call applies.
    */
   addTime(revision: number, observedMs: number): void {
     assert(Number.isSafeInteger(observedMs) && observedMs > 0, 'an observed time is milliseconds since the epoch');

@@ -36,7 +36,10 @@ export interface DeltaFooter extends DeltaFacts {
 }
 
 const CRC_OFFSET = DELTA_FOOTER_BYTES - 4;
-/** The positions in the footer of the offset (u64) and the length (u32) of each block that the footer points to. */
+/**
+ * The footer has an offset (u64) and a length (u32) for each of these blocks. This table gives the positions of those two fields within the
+ * footer.
+ */
 const SPANS = { leases: [16, 40], times: [24, 44], index: [32, 48] } as const;
 
 export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
@@ -73,7 +76,7 @@ export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
  * Decodes the last 224 bytes of a delta of `totalBytes` bytes. A watcher service needs only these bytes to find the revision at which to
  * resume capturing, and the digest of that revision. The footer's own CRC is verified. The SHA-256 is only returned, and is verified by
  * DeltaReader.verify and decodeDelta.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check.
+ * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {
   const base = totalBytes - DELTA_TAIL_BYTES;
@@ -168,7 +171,7 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   assertTiles(footer, base);
 }
 
-/** Checks that the leases, times and index follow the rows in this order, without gaps, up to the footer. */
+/** Checks that the blocks of a delta are contiguous and in order: key changes (rows), leases, times, index, and then the footer. */
 function assertTiles(footer: DeltaFooter, base: number): void {
   let end = base;
   for (const name of ['index', 'times', 'leases'] as const) {

@@ -10,7 +10,7 @@ export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
 export const DELTA_FOOTER_BYTES = 192;
 export const DELTA_SHA256_BYTES = 32;
-/** The size of the footer and the SHA-256, which a reader requests first. */
+/** The size of a delta's tail, which consists of the footer and the SHA-256. Reading a delta begins with these bytes. */
 export const DELTA_TAIL_BYTES = DELTA_FOOTER_BYTES + DELTA_SHA256_BYTES;
 export const BLOCK_HEADER_BYTES = 48;
 /**
@@ -20,13 +20,16 @@ export const BLOCK_ALIGNMENT_BYTES = 8;
 export const INDEX_ENTRY_BYTES = 32;
 export const TIME_ENTRY_BYTES = 16;
 
-/** The target size of a rows block. A block ends before the row that would exceed it, and a single larger row gets its own block. */
+/**
+ * The target size of a block of key changes (rows). A block ends before the change that would make it exceed this size. A single change
+ * that is larger than this gets its own block.
+ */
 export const ROWS_BLOCK_BYTES_TARGET = 256 * 1024;
 /** The maximum length of a block, whether compressed or not. */
 export const DELTA_BLOCK_BYTES_MAX = 2 ** 30;
 /** The maximum length of a delta, because the encoder and `decodeDelta` hold a whole delta in memory. DeltaReader has the same limit. */
 export const DELTA_BYTES_MAX = 2 ** 31 - 1;
-/** The smallest delta has a header, one rows block, an index of one entry and the tail. */
+/** The size of the smallest possible delta: a header, one block of key changes, an index with one entry, the footer and the SHA-256. */
 export const DELTA_BYTES_MIN = DELTA_HEADER_BYTES + 2 * BLOCK_HEADER_BYTES + INDEX_ENTRY_BYTES + DELTA_TAIL_BYTES;
 
 /**
@@ -47,7 +50,10 @@ export interface DeltaIdentity {
    * again.
    */
   timeline: number;
-  /** The epoch of the daemon that wrote the delta, as 32 lower-case hex digits. */
+  /**
+   * A random ID of the capture run that produced the delta, as 32 lower-case hex digits. The watcher service generates a new ID each time
+   * it opens the event stream.
+   */
   epoch: string;
   /** Default: `none`. */
   codec?: Codec;
@@ -63,12 +69,12 @@ export interface DeltaFacts {
   firstRevision: number;
   lastRevision: number;
   rowCount: number;
-  /** Bytes of all row blocks before compression. */
+  /** The total size of the blocks of key changes (rows), before compression. */
   rowBytes: number;
   /** Milliseconds since the epoch. It is 0 if the time is unknown, as for changes that were read from a file. */
   firstObservedMs: number;
   lastObservedMs: number;
-  /** RevisionDigest of the rows of `lastRevision`, hex. */
+  /** The digest of the puts and deletes in `lastRevision`, in hex (see `RevisionDigest`). */
   lastRevisionDigest: string;
   lastRevisionRows: number;
   /** Size of the whole object. */
@@ -77,13 +83,13 @@ export interface DeltaFacts {
   sha256: string;
 }
 
-/** Records that `revision` and all earlier revisions had been seen by the time `observedMs`. */
+/** Records that etcd-ops had received `revision` and all earlier revisions from etcd by the time `observedMs`. */
 export interface ObservedTime {
   revision: number;
   observedMs: number;
 }
 
-/** Position of one rows block. */
+/** The position within a delta of one block of key changes (rows). */
 export interface RowsBlockLocation {
   offset: number;
   storedBytes: number;

@@ -44,13 +44,13 @@ export function encodeDeltaHeader(header: DeltaHeader): Buffer {
   return bytes;
 }
 
-/** @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check. */
+/** @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check. */
 export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   if (bytes.length < DELTA_HEADER_BYTES) throw damagedDelta(0, `${bytes.length} bytes are too few for a header`);
   if (!bytes.subarray(0, 8).equals(HEADER_MAGIC)) {
     throw damagedDelta(0, 'it does not start with the signature of a delta');
   }
-  // The version is checked before the checksum, which a later version may keep elsewhere.
+  // Check the format version before the checksum, because a later version may store its checksum at a different position.
   const version = bytes.readUInt16LE(8);
   if (version !== DELTA_VERSION) throw unknownVersion(version);
   if (bytes.readUInt16LE(10) !== DELTA_HEADER_BYTES) {
@@ -72,7 +72,9 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   return { codec, clusterId: bytes.readBigUInt64LE(16), timeline, epoch: bytes.toString('hex', 32, 48), firstRevision };
 }
 
-/** Checks that the field for an encryption key id is zero. It is unused, because encryption wraps the whole object. */
+/**
+ * Checks that the header field for an encryption key id is zero. The field is unused, because a delta is always encrypted as a whole file.
+ */
 function assertNoKey(bytes: Buffer): void {
   const keyId = bytes.subarray(KEY_ID_OFFSET, KEY_ID_OFFSET + 16);
   if (keyId.every((byte) => byte === 0)) return;

@@ -39,7 +39,7 @@ export interface DeltaSource {
   readAheadBytes?: number;
   /** The number of prefetching reads that may run at once. The default is 1. */
   readsAhead?: number;
-  /** Called with a buffer from `read` once its rows have been consumed, so that the source can reuse it. */
+  /** Called with a buffer that `read` returned, once the data in that buffer has been consumed. The source may then reuse the buffer. */
   release?: ((bytes: Buffer) => void) | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface RowBlockRange {
   toRevision?: number;
   /** Whether the CRC of each block is checked; default true. See `decodeBlock`. */
   crc?: boolean;
-  /** Set if the caller keeps no view of a block after it requests the next one, so that the block's memory can be freed immediately. */
+  /** Set this if the caller no longer uses a block once it has requested the next block. Each block's memory is then freed immediately. */
   isTransient?: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -67,7 +67,7 @@ const ROWS_READ_BYTES = 4 * 1024 * 1024;
  */
 export class DeltaReader {
   readonly facts: DeltaFacts;
-  /** The rows blocks in order. */
+  /** The locations of the delta's blocks of key changes (rows), in order. */
   readonly index: readonly RowsBlockLocation[];
   readonly #source: DeltaSource;
   readonly #footer: DeltaFooter;
@@ -83,7 +83,7 @@ export class DeltaReader {
 
   /**
    * Reads header, footer and index.
-   * @throws EtcdOpsError DELTA_DAMAGED with the byte and the failed check, and what the source throws.
+   * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check, and what the source throws.
    */
   static async open(source: DeltaSource): Promise<DeltaReader> {
     if (source.bytes < DELTA_BYTES_MIN) throw damagedDelta(0, `${source.bytes} bytes are too few for a delta`);
@@ -108,8 +108,8 @@ export class DeltaReader {
   }
 
   /**
-   * Yields the whole blocks that contain rows of the range. The first and last block may also have rows outside the range, which
-   * `RowBlock.firstRowAbove` can skip.
+   * Yields the blocks that contain the key changes (rows) of a revision range. Blocks are yielded whole, so the first and the last block
+   * may also contain changes outside the range. Use `RowBlock.firstRowAbove` to skip those.
    */
   async *rowBlocks(range: RowBlockRange = {}): AsyncGenerator<RowBlock> {
     const { fromRevision = 0, toRevision = Infinity } = range;
@@ -134,8 +134,8 @@ export class DeltaReader {
   }
 
   /**
-   * Verifies the CRCs of the parts of the delta that `leases` and `rowBlocks` skip for this revision range. Those are the changes outside
-   * the range, and the times.
+   * Verifies the CRCs of the parts of the delta that a restore of this revision range does not read. These parts are the changes outside
+   * the range, and the block that records when each revision was observed.
    * @throws EtcdOpsError DELTA_DAMAGED
    */
   async checkUnread({ fromRevision = 0, toRevision = Infinity, signal }: RowBlockRange): Promise<void> {
@@ -148,8 +148,9 @@ export class DeltaReader {
   }
 
   /**
-   * Reads the whole delta piece by piece, and checks the same things as `decodeDelta`: the SHA-256, the sequence of the rows, the totals,
-   * the digest, the leases and the times. `hash: false` skips the SHA-256, for a caller whose download has already verified it.
+   * Reads the whole delta in small parts, and checks the same things as `decodeDelta`: the SHA-256, the order of the revisions, the
+   * footer's totals, the digest of the last revision, the leases and the times. `hash: false` skips the SHA-256, for a caller whose
+   * download has already verified it.
    */
   async verify(options: { signal?: AbortSignal | undefined; hash?: boolean } = {}): Promise<void> {
     if (options.hash !== false) await this.#verifyHash(new Yielder(options));

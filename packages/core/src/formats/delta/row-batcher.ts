@@ -3,7 +3,7 @@ import { ROW_BLOCK_COUNT_BYTES, ROW_ENTRY_BYTES, type RowBlock } from '../rows/r
 import { ROWS_BLOCK_BYTES_TARGET } from './delta-format.ts';
 
 export interface RowBatch {
-  /** An encoded row block. */
+  /** The block of key changes (rows), encoded but not compressed. */
   plain: Buffer;
   rowCount: number;
   firstRevision: number;
@@ -31,7 +31,9 @@ export class RowBatcher {
     return ROW_BLOCK_COUNT_BYTES + this.#rowCount * ROW_ENTRY_BYTES + this.#dataBytes;
   }
 
-  /** Copies rows [fromRow, toRow) and yields each block that is full. */
+  /**
+   * Adds the key changes (rows) with the indexes [fromRow, toRow) to the current output block. Yields each output block that becomes full.
+   */
   *add(block: RowBlock, fromRow: number, toRow: number): Generator<RowBatch> {
     let row = fromRow;
     while (row < toRow) {
@@ -45,7 +47,7 @@ export class RowBatcher {
     }
   }
 
-  /** Returns the remaining rows as a block. Call it only when `pendingBytes` is above 0. */
+  /** Returns the buffered key changes as a block, even if it is not full. Call this only when `pendingBytes` is above 0. */
   take(): RowBatch {
     const plain = Buffer.allocUnsafe(this.#plainBytes);
     plain.writeUInt32LE(this.#rowCount, 0);

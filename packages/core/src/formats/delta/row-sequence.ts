@@ -50,14 +50,14 @@ export class RowSequence {
     this.rowCount += toRow - fromRow;
   }
 
-  /** Ends the sequence, and returns the RevisionDigest of the rows of `lastRevision`. */
+  /** Ends the sequence, and returns the digest of the puts and deletes in `lastRevision` (see `RevisionDigest`). */
   finishDigest(): string {
     return this.#digest?.hex() ?? '';
   }
 
   /**
-   * Hashes the last revision of the added rows. Earlier revisions are skipped, because hashing each one would cost more than all the other
-   * checks together.
+   * Hashes the puts and deletes of the highest revision added so far. Earlier revisions are not hashed, because that would cost more than
+   * all the other checks together.
    */
   #digestLast(block: RowBlock, fromRow: number, toRow: number, main: Revision): void {
     if (fromRow === toRow) return;

@@ -40,7 +40,7 @@ export class AgePayload {
   readonly #nonce = new Uint8Array(LAST_FLAG_OFFSET + 1);
   readonly #counter = new DataView(this.#nonce.buffer);
 
-  /** `nonce` is the bytes that precede the payload. */
+  /** `nonce` is the random value that an age file stores directly before its payload. */
   constructor(fileKey: Uint8Array, nonce: Uint8Array) {
     this.#key = createSecretKey(Buffer.from(hkdfSync('sha256', fileKey, nonce, 'payload', KEY_BYTES)));
   }

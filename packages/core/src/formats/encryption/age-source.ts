@@ -29,7 +29,10 @@ export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | 
   return await readClearFacts(head.subarray(0, headerBytes));
 }
 
-/** Like `readSourceFacts`, but rejects a delta whose size does not match its header. This detects truncation without a decryption key. */
+/**
+ * Like `readSourceFacts`, but throws if an encrypted delta is not as long as its header says. This detects truncation without a decryption
+ * key.
+ */
 export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts | undefined> {
   const { head, headerBytes } = await readHead(source);
   const facts = await readClearFacts(head.subarray(0, headerBytes));
@@ -91,7 +94,7 @@ export async function openAgeSource(
   };
 }
 
-/** Reads header and nonce, usually with one read. */
+/** Reads the header of an age file and the nonce that follows it, usually with one read. */
 async function readHead(source: ByteSource): Promise<{ head: Buffer; headerBytes: number }> {
   let wanted = HEAD_READ_BYTES;
   for (;;) {

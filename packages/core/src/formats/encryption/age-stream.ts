@@ -68,7 +68,7 @@ async function* byBlocks(
 ): AsyncGenerator<Buffer, void, undefined> {
   const cutter = new BlockCutter(blockBytes);
   let index = 0;
-  // The pieces are passed on separately, because joining them would add a third to the cost of encryption.
+  // Yield the output buffers separately, because concatenating them would make encryption a third more expensive.
   for await (const bytes of source) {
     for (const block of cutter.add(bytes)) yield* turn(block, index++, false);
   }

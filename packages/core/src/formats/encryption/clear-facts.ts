@@ -6,14 +6,14 @@ import { SEALED_DIGEST } from './sealed-digest.ts';
 import { lazily } from '../../base/lazily.ts';
 
 /**
- * The schema of a "sealed" digest, which is a salted scrypt hash of a digest. It can be compared with a known digest, but makes guessing
- * the encrypted content expensive.
+ * The schema of a "sealed" digest, which is a digest that has been hashed again with salted scrypt. A reader can check whether it matches a
+ * known digest. Using it to guess the encrypted content is expensive, because each guess needs one run of scrypt.
  */
 const sealedField = lazily(() => z.string().regex(SEALED_DIGEST));
 
 /**
- * The unencrypted metadata of a delta. It contains only what a daemon needs to resume capturing after that delta without having the private
- * key.
+ * The unencrypted metadata of an encrypted delta. It lets a daemon without the private key resume capturing changes after that delta, and
+ * contains nothing more.
  */
 const deltaFactsSchema = lazily(() =>
   z.object({
@@ -24,13 +24,13 @@ const deltaFactsSchema = lazily(() =>
     /** Size of the delta before encryption. */
     plainBytes: countField(),
     /**
-     * The hash of the delta's content (`deltaContentSha256`), sealed with scrypt. It shows whether a delta from another uploader has the
-     * same content.
+     * The hash of the delta's content (`deltaContentSha256`), hashed again with salted scrypt. An uploader compares it to find out whether
+     * a delta that another uploader stored has the same content as its own.
      */
     content: sealedField(),
     /**
-     * The RevisionDigest of the rows of `lastRevision`, sealed with scrypt. It shows whether the cluster's history continues from this
-     * delta.
+     * The digest of the puts and deletes in `lastRevision`, hashed again with salted scrypt. Comparing it with etcd's changes at that
+     * revision shows whether the cluster's history continues from this delta.
      */
     lastRevisionDigest: sealedField(),
   }),

@@ -3,8 +3,8 @@ import { invalidKeys } from './key-file.ts';
 /** One piece of a word, or the space between words. Quotes and backslashes work as in a POSIX shell; nothing is expanded. */
 const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\\(?<escaped>[^])|(?<plain>[^\s'"\\]+)/y;
 /**
- * Matches characters that have a special meaning in a shell. A command that contains them unquoted is rejected, because it is not run by a
- * shell.
+ * Matches characters that have a special meaning in a shell. etcd-ops runs the command without a shell, so it rejects a command in which
+ * these characters are not quoted.
  */
 const OF_SHELL = /[|;&<>`$]/;
 const NO_SHELL = {

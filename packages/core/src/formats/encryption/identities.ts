@@ -9,7 +9,10 @@ import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf, isHybrid } from './recipients.ts';
 
 const IDENTITIES_MAX = 100;
-/** The maximum number of cached file keys, which is more than the number of deltas in a merged chain. */
+/**
+ * The maximum number of decrypted file keys to cache, one for each encrypted object. The limit exceeds the number of deltas that follow a
+ * full snapshot once small deltas have been merged.
+ */
 const FILE_KEYS_MAX = 256;
 /** The prefix of the line in which a key file lists its confirmed recipients, the public keys that new backups may be encrypted to. */
 export const CONFIRMED_COMMENT = '# confirmed recipients:';
@@ -27,8 +30,8 @@ export class Identities {
   readonly recipients: readonly string[];
   readonly fingerprints: readonly string[];
   /**
-   * The public keys that new backups may be encrypted to. They are the "confirmed recipients" that a key file lists. Without such a list,
-   * they are the public keys of the file's private keys.
+   * The public keys that new backups may be encrypted to. A key file can list them in a `# confirmed recipients:` comment. Without that
+   * comment, they are the public keys that belong to the file's private keys.
    */
   readonly confirmed: readonly string[];
   readonly #secrets: readonly string[];
@@ -115,7 +118,7 @@ export class Identities {
     return new Identities(this.#secrets.filter(isKept), this.recipients.filter(isKept));
   }
 
-  /** Returns the same identities with other confirmed recipients. */
+  /** Returns a copy with the same private keys, but with a different list of the public keys that new backups may be encrypted to. */
   confirming(recipients: readonly string[]): Identities {
     return new Identities(this.#secrets, this.recipients, recipients);
   }
@@ -177,8 +180,8 @@ export class Identities {
   }
 
   /**
-   * Derives a new identity from the first identity. The original cannot be computed from the result. Classic and post-quantum identities
-   * are both 32 bytes in Bech32 (https://c2sp.org/age).
+   * Derives a new private key (an age identity) from the first private key in this set. The original key cannot be computed from the
+   * result. Classic and post-quantum keys are both 32 bytes in Bech32 (https://c2sp.org/age).
    */
   async derive(purpose: string): Promise<Identities> {
     const { bech32 } = await import('@scure/base');

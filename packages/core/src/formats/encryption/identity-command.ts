@@ -8,12 +8,15 @@ const OUTPUT_BYTES_MAX = 256 * 1024;
 const TIMEOUT_MS = 60_000;
 /** The timeout at a terminal is long, because the user may have to type a PIN or touch a hardware token. */
 const AT_TERMINAL_TIMEOUT_MS = 600_000;
-/** How long to wait for output after the program has exited. An agent that the program started may keep the pipe open. */
+/**
+ * How long to wait for more output after the program has exited. The wait is limited because the program may have started a background
+ * agent that keeps the pipe open.
+ */
 const DRAIN_MS = 1000;
 const STDERR_CHARACTERS_MAX = 300;
 const IDENTITY = /AGE-SECRET-KEY-/i;
 
-/** The text of a key file, and how to name it in messages. */
+/** The text of a key file, with the name by which messages refer to that file. */
 export interface KeyText {
   text: string;
   name: string;
@@ -82,8 +85,8 @@ function textOf(bytes: Uint8Array): string {
 }
 
 /**
- * Extracts the key from a program's output. The clients of key services print JSON, Base64, or Base64 inside JSON, and without a shell the
- * user cannot pipe the output through a decoder.
+ * Extracts the private key from a program's output. The clients of key management services print JSON, Base64, or Base64 inside JSON. This
+ * function decodes these forms, because the program runs without a shell, so the user cannot pipe its output through a decoder.
  */
 function keyTextIn(text: string): string | undefined {
   const found = stringsIn(text).flatMap((value) => {

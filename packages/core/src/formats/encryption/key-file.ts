@@ -10,7 +10,7 @@ const FILE_BYTES_MAX = 256 * 1024;
 const PIPED = new Map<string, ReturnType<typeof readBounded>>();
 
 /**
- * Reads the text of a key file. `what` names its type in errors: `identity file`.
+ * Reads the text of a key file. `what` is the name for this kind of file in error messages, such as `identity file`.
  * @throws EtcdOpsError CONFIG_INVALID when the file cannot be read, is not text, or is too large for a key file.
  */
 export async function readKeyFile(path: string, what: LocalizedText): Promise<string> {

@@ -9,7 +9,7 @@ const SALT_BYTES = 16;
 const SEALED_BYTES = 32;
 const BLOCK_SIZE = 8;
 
-/** `scrypt:<log2 N>:<salt>:<hash>`, both in hex. */
+/** Matches a sealed digest: `scrypt:<log2 N>:<salt>:<hash>`. The salt and the hash are in hex. */
 export const SEALED_DIGEST = /^scrypt:(1[0-7]):([0-9a-f]{32}):([0-9a-f]{64})$/;
 const PLAIN_DIGEST = /^[0-9a-f]{64}$/;
 
@@ -42,7 +42,7 @@ export function digestFits(recorded: string, found: string): boolean {
   return timingSafeEqual(scryptSync(found, Buffer.from(salt, 'hex'), SEALED_BYTES, costOf(Number(costLog2))), expected);
 }
 
-/** Returns the digest itself, or null when it is sealed or unknown. */
+/** Returns a recorded digest if it is a plain digest. Returns null if it is unknown, or if it is sealed (hashed again with scrypt). */
 export function plainDigest(recorded: string | null): string | null {
   return recorded !== null && PLAIN_DIGEST.test(recorded) ? recorded : null;
 }

@@ -7,14 +7,19 @@ import { decodeBlock, encodeBlock } from '../delta/delta-block.ts';
 import { assertZero, BLOCK_HEADER_BYTES, readSafeUint64, writeSafeUint64 } from '../delta/delta-format.ts';
 import { decodeLeaseRecords, encodeLeaseRecords, LEASE_RECORD_BYTES, type LeaseRecord } from '../mvcc/lease-record.ts';
 
-/** The format of lease objects, version 1; docs/internals/FORMAT.md holds the byte table. */
+/**
+ * The format version of lease objects, which are backup objects that hold only lease TTLs. docs/internals/FORMAT.md has the byte layout.
+ */
 const LEASE_OBJECT_VERSION = 1;
 const HEADER_BYTES = 64;
 const CRC_OFFSET = HEADER_BYTES - 4;
 const SHA256_BYTES = 32;
 export const LEASE_OBJECT_MAGIC = Buffer.from('89454f4c0d0a1a0a', 'hex');
 
-/** The maximum number of records, because an object is held in memory. Further records go into additional objects. */
+/**
+ * The maximum number of lease records in one object. It is limited because a whole object is held in memory. Further records go into
+ * additional objects.
+ */
 export const LEASE_OBJECT_RECORDS_MAX = 2 ** 18;
 /** Maximum size: header, an incompressible block, its padding, and the SHA-256. */
 export const LEASE_OBJECT_BYTES_MAX =
@@ -30,7 +35,7 @@ export interface LeaseObject {
   clusterId: bigint;
   timeline: number;
   revision: number;
-  /** When that revision was captured, in milliseconds since the epoch. */
+  /** The time at which `revision` was captured, in milliseconds since the epoch. */
   observedMs: number;
   /** The lease records, in the order in which they were read from etcd. */
   records: readonly LeaseRecord[];

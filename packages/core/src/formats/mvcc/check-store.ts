@@ -9,8 +9,9 @@ import { isTombstoneRow, rowMain } from './row-key.ts';
 import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
 
 /**
- * Checks all pages of a database as `checkBoltFile` does, and hashes all its rows, in one pass.
- * @returns the HashKV of an etcd that holds exactly these rows, and was compacted at its last revision or never.
+ * Checks all pages of a database as `checkBoltFile` does, and hashes all its key versions (rows), in one pass.
+ * @returns the HashKV that an etcd with exactly these key versions would report, assuming that it was either never compacted, or compacted
+ * at its last revision.
  * @throws EtcdOpsError BOLT_DAMAGED, CANCELLED
  */
 export async function checkAndHashRows(
@@ -27,7 +28,8 @@ export async function checkAndHashRows(
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED
  */
 export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | undefined): Promise<void> {
-  // etcd writes rows for every revision, and only a compaction removes them. The first write has revision 2.
+  // The revisions after the compact revision must have no gaps, because etcd stores a change for each revision, and only compaction removes
+  // changes. etcd's first write has revision 2.
   let previous = Math.max(readStoreRevisions(file).compactRevision, 1);
   await checkPages(file, signal, (leaf) => {
     for (let entry = 0; entry < leaf.count; entry++) {
@@ -42,7 +44,7 @@ export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | un
 /** @throws EtcdOpsError MVCC_DAMAGED unless the row holds a KeyValue that has a key and matches the row's revision. */
 export function checkRow(leaf: LeafView, entry: number): void {
   const value = leaf.value(entry);
-  // Rows written by --bump-revision have no value.
+  // The placeholder entries that `--bump-revision` writes have no value.
   if (value.length === 0) return;
   let row;
   try {
@@ -63,7 +65,7 @@ function damagedRow(leaf: LeafView, entry: number, rule: string): EtcdOpsError {
   });
 }
 
-/** Checks all pages, and passes each leaf of rows to `onRows` in order. */
+/** Checks all pages of the database, and passes each leaf page of etcd's `key` bucket to `onRows`, in order. */
 async function checkPages(
   file: BoltFile,
   signal: AbortSignal | undefined,

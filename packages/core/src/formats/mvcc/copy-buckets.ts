@@ -18,7 +18,10 @@ interface Entry {
 const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
 const META = 'meta';
 
-/** Copies all buckets except `key`, which holds the rows. With `compactRevision`, it records a finished compaction in `meta`. */
+/**
+ * Copies all bbolt buckets except `key`, which holds the key versions. If `compactRevision` is given, the copied `meta` bucket records a
+ * finished compaction at that revision.
+ */
 export async function copyOtherBuckets(
   source: BoltFile,
   writer: BoltWriter,

@@ -12,7 +12,10 @@ import { findSupersededRows, type RevisionRange, type SupersededRows } from './s
 export interface HashKVOptions {
   /** The newest revision to include. If it is 0 or undefined, the file's current revision is used. */
   revision?: Revision | undefined;
-  /** Computes the hash as if etcd had been compacted at this revision, or never for -1. The default is the file's own compact revision. */
+  /**
+   * Computes the hash as if etcd had been compacted at this revision. -1 means never compacted. The default is the file's own compact
+   * revision.
+   */
   compactRevision?: Revision | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -25,10 +28,11 @@ export interface HashKVResult {
 }
 
 /**
- * Computes what etcd's HashKV would return for this database. The hash is a CRC-32C over the bucket's name and its rows up to `revision`.
- * Rows at or below the compact revision are left out if they are no longer current at `revision`. Source: etcd server/storage/mvcc/hash.go.
- * It takes one pass if no row is at or below the compact revision, and otherwise two.
- * @throws EtcdOpsError ETCD_COMPACTED below the compact revision, REVISION_NOT_RESTORABLE above the file's last one.
+ * Computes what etcd's HashKV would return for this database. The hash is a CRC-32C over the name of the `key` bucket and the key versions
+ * (rows) up to `revision`. A version at or below the compact revision is left out if it is no longer current at `revision`. If the file has
+ * any versions at or below the compact revision, it is read twice instead of once. Source: etcd server/storage/mvcc/hash.go.
+ * @throws EtcdOpsError ETCD_COMPACTED if `revision` is below the compact revision, REVISION_NOT_RESTORABLE if it is above the file's last
+ * revision.
  */
 export async function hashKV(file: BoltFile, options: HashKVOptions = {}): Promise<HashKVResult> {
   const store = readStoreRevisions(file);

@@ -15,7 +15,7 @@ export class KeyTable {
   size = 0;
   readonly #segments: Uint32Array[] = Array.from({ length: SEGMENTS }, () => new Uint32Array(FIRST_SLOTS * SLOT_WORDS));
   readonly #sizes = new Uint32Array(SEGMENTS);
-  /** The segment of the last lookup. */
+  /** The segment of the hash table that the most recent lookup used. */
   #words: Uint32Array = this.#segments[0]!;
 
   /** Returns the slot of a key, or -1. A slot is valid for `value` and `set` until the next `find` or `insert`. */

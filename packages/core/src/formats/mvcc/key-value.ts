@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Revision } from '../rows/revision.ts';
 
-/** mvccpb.KeyValue, as stored in a row's value. Source: etcd api/mvccpb/kv.proto. `key` and `value` are views. */
+/** mvccpb.KeyValue, as etcd stores it in its `key` bucket. `key` and `value` are views, not copies. Source: etcd api/mvccpb/kv.proto. */
 export interface KeyValue {
   key: Uint8Array;
   createRevision: Revision;
@@ -20,9 +20,9 @@ const LENGTH_DELIMITED = 2;
 const FIXED32 = 5;
 
 /**
- * Reads a row's value. A tombstone has only the key; the row that `--bump-revision` writes is empty and gives an empty key.
- * Unknown fields are skipped.
- * @throws EtcdOpsError MVCC_DAMAGED when it is no protobuf message.
+ * Decodes the KeyValue in an entry of etcd's `key` bucket, and skips unknown fields. A tombstone contains only the key. The placeholder
+ * entry that `--bump-revision` writes has no content, and decodes to an empty key.
+ * @throws EtcdOpsError MVCC_DAMAGED if the bytes are not a protobuf message.
  */
 export function scanKeyValue(bytes: Uint8Array): KeyValue {
   const result: KeyValue = { key: NOTHING, createRevision: 0, modRevision: 0, version: 0, value: NOTHING, lease: 0n };

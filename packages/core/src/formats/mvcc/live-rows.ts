@@ -2,7 +2,8 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import { KeyHash } from './key-table.ts';
 
 /**
- * Records are addressed in units of 8 bytes. The upper bits of an address select the chunk, and the lower 17 bits are the position in it.
+ * The table has one record for each key, and allocates the records in large chunks of memory. A record's address counts units of 8 bytes.
+ * Its upper bits select the chunk, and its lower 17 bits are the position within the chunk.
  */
 const UNIT_BYTES = 8;
 const CHUNK_SHIFT = 17;
@@ -15,7 +16,7 @@ const HEADER_UNITS = 2;
  */
 const EXACT_UNITS_MAX = 32;
 const FIRST_SLOTS = 1024;
-/** A slot is `address + 1 (0: free) | hash`. */
+/** Each slot of the hash table has two 32-bit words: the address of a record plus 1 (or 0 for a free slot), and the hash of the key. */
 const SLOT_WORDS = 2;
 
 interface Chunk {
@@ -47,7 +48,7 @@ export class LiveRows {
   /** The free lists by record size. Each entry is the address + 1 of a free record, whose first word links to the next one. */
   readonly #free = new Map<number, number>();
 
-  /** `position` identifies the row, and `rowBytes` is its size. */
+  /** Records a new version of a key. `position` identifies that version in the caller's input, and `rowBytes` is its size. */
   put(buffer: Uint8Array, key: KeySpan, position: number, rowBytes: number): void {
     let slot = this.#find(buffer, key);
     if (this.#slots[slot] === 0) slot = this.#insert(buffer, key, slot);
@@ -73,7 +74,7 @@ export class LiveRows {
     this.#vacate(slot);
   }
 
-  /** The positions of the live rows, ascending. */
+  /** Returns the `position` of each live key's newest version, in ascending order. */
   positions(): Float64Array {
     const positions = new Float64Array(this.size);
     let count = 0;

@@ -30,7 +30,7 @@ export function hashUserKey(leaf: LeafView, entry: number, hash: KeyHash): void 
   hash.update(key, 0, key.length);
 }
 
-/** The lease of a row, 0n for none. Walks over the fields without creating objects. */
+/** Returns the lease ID in a stored KeyValue, or 0n if it has no lease. It scans the protobuf fields without allocating objects. */
 export function leaseOfRow(leaf: LeafView, entry: number): bigint {
   const { buffer } = leaf;
   let offset = leaf.keyOffset(entry) + leaf.keyLength(entry);

@@ -12,7 +12,10 @@ export interface RowsAboveOptions {
   upTo?: Revision | undefined;
   /** The target size of a block, by default 256 KiB. A block ends as soon as it has reached this size. */
   blockBytes?: number | undefined;
-  /** Filters the rows. It receives the stored KeyValue at [start, end). By default, all rows are returned. */
+  /**
+   * Selects the key versions to return. It receives each stored KeyValue as the range [start, end) of `bytes`. By default, all are
+   * returned.
+   */
   isWanted?: ((bytes: Buffer, start: number, end: number) => boolean) | undefined;
 }
 
@@ -33,7 +36,7 @@ export function* rowsAbove(
   const builder = new RowBlockBuilder();
   for (const leaf of bucket.leaves({ fromKey: encodeRevisionKey(after + 1) })) {
     let ended = false;
-    // Yield blocks only between leaves. The consumer may read the file, and that would invalidate the data of the current leaf.
+    // Do not yield in the middle of a leaf page. The consumer may read from the same file, which would invalidate the page's data.
     for (let entry = leaf.first; entry < leaf.count && !ended; entry++) {
       ended = rowMain(leaf, entry) > upTo;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);

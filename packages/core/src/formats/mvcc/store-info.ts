@@ -16,7 +16,7 @@ export interface StoredAlarm {
 
 /** The current revision and the compaction revisions of an etcd database. */
 export interface StoreRevisions {
-  /** Main revision of the last row; 0 when there is no row. */
+  /** The main revision of the last entry in etcd's `key` bucket, or 0 if the bucket is empty. */
   lastRow: Revision;
   /** Revision of the last requested compaction; -1: never. */
   scheduledCompact: Revision;
@@ -25,7 +25,7 @@ export interface StoreRevisions {
    * finished.
    */
   finishedCompact: Revision;
-  /** Rows at or below this revision may be missing. -1: never compacted. */
+  /** The compact revision, or -1 if the database was never compacted. Key versions at or below this revision may be missing. */
   compactRevision: Revision;
   /** The current revision, which is 1 for an empty database. It may be above `lastRow` if compaction removed the newest rows. */
   revision: Revision;
@@ -39,7 +39,7 @@ export interface StoreInfo extends StoreRevisions {
   /** The version of the storage format. Only etcd 3.6 and newer store it. */
   storageVersion: string | undefined;
   clusterVersion: string | undefined;
-  /** The hash of the current revision's rows. It is null if that revision is compacted or has no rows. */
+  /** The hash of the puts and deletes in the current revision. It is null if that revision is compacted, or has no changes in the file. */
   lastRevisionDigest: string | null;
   lastRevisionRows: number;
   authRevision: bigint;
@@ -93,7 +93,7 @@ export function readStoreRevisions(file: BoltFile): StoreRevisions {
   };
 }
 
-/** The digest of a revision's rows; null when it has none or a compaction may have removed some. */
+/** Returns the digest of the puts and deletes in one revision. Returns null if there are none, or if a compaction may have removed some. */
 export function digestOfRevision(file: BoltFile, revision: Revision): { digest: string; rows: number } | null {
   const { compactRevision } = readStoreRevisions(file);
   return digestRows(storeBuckets(file).rows, revision, compactRevision);

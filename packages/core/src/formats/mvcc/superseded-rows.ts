@@ -22,7 +22,7 @@ export class SupersededRows {
     this.#marked++;
   }
 
-  /** Counts a row; returns its ordinal. */
+  /** Adds the next key version (row) to the bitmap, and returns its zero-based position. */
   next(): number {
     if (this.rowCount >>> 3 >= this.#bits.length) {
       const larger = new Uint8Array(this.#bits.length * 2);
@@ -43,9 +43,12 @@ export interface RevisionRange {
 }
 
 /**
- * Finds the rows at or below the compact revision that etcd's HashKV skips. Normally these are the rows that are no longer current at
- * `revision`. The exception is when no key at all exists at `revision`: etcd then hashes every row that it still has. In that case, only
- * the rows that compaction removes are marked, so that an unfinished compaction gives the same hash as a finished one.
+ * Finds the key versions (rows) at or below the compact revision that etcd's HashKV skips. Normally these are the versions that are no
+ * longer current at `revision`.
+ *
+ * There is one exception. If no key at all exists at `revision`, etcd hashes every version that it still has. In that case, this function
+ * marks only the versions that compaction removes. A file with an unfinished compaction then gives the same hash as a file in which the
+ * compaction has finished.
  */
 export async function findSupersededRows(
   bucket: Bucket,

@@ -8,7 +8,7 @@ const SEPARATOR = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 const TWO_POW_32 = 0x1_0000_0000;
 
-/** An MVCC revision (main). A double holds it exactly up to 2^53; larger ones are refused as damage. */
+/** etcd's main MVCC revision. A JavaScript number is exact up to 2^53, so a larger revision in a file is treated as damage. */
 export type Revision = number;
 
 export interface RevisionKey {

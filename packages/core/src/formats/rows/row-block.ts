@@ -20,10 +20,10 @@ export const ROW_ENTRY_BYTES = 4;
  */
 const ROW_VALUE_BYTES_MAX = 2 ** 30;
 
-/** Initial allocation of a builder. */
+/** The number of rows for which a `RowBlockBuilder` initially allocates space. */
 const ROWS_MIN = 8;
 const DATA_BYTES_MIN = 512;
-/** A buffer above this size is kept for the next block only if the current block used enough of it. */
+/** A builder reuses its buffer for the next block. A buffer above this size is reused only if the current block filled enough of it. */
 const DATA_BYTES_KEPT = 4096;
 const KEPT_SHARE = 4;
 
@@ -122,7 +122,7 @@ export class RowBlockBuilder {
   #reserve(bytes: number): void {
     const needed = this.#used + bytes;
     if (needed <= this.#data.length) return;
-    // The buffer does not come from Node's shared pool, because a slice of the pool would keep the whole pool alive as long as the builder
+    // Do not allocate from Node's shared buffer pool. A slice of the pool would keep the whole pool in memory for as long as this builder
     // exists.
     const larger = Buffer.allocUnsafeSlow(Math.max(needed, DATA_BYTES_MIN, this.#data.length * 2));
     this.#data.copy(larger, 0, 0, this.#used);
