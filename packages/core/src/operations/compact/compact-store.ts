@@ -28,10 +28,10 @@ export type CompactPhase = 'scan' | 'rows' | 'buckets' | 'hash';
 export interface CompactStoreOptions {
   /**
    * The revision to compact at. The default is the file's last revision. The keys that exist at this revision are kept, and so are all
-   * later rows.
+   * later changes.
    */
   revision?: Revision | undefined;
-  /** Keeps every row, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
+  /** Keeps all key versions, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
@@ -52,8 +52,8 @@ export interface CompactStoreReport {
   rowsKept: number;
   rowsDropped: number;
   /**
-   * The CRC-32C of the bucket name `key` and the copied rows, as they were read from the source. If the compaction is at the file's last
-   * revision, this value equals etcd's HashKV for the source.
+   * The CRC-32C of the bucket name `key` and the copied key versions, as they were read from the source file. If the compaction is at the
+   * file's last revision, this value equals etcd's HashKV for the source file.
    */
   hash: number;
   sourceBytes: number;

@@ -27,9 +27,11 @@ export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions
 }
 
 /**
- * Restores to a snapshot file like `writeSnapshot`, and writes a receipt with the request's ID and result next to the file. "Signed" refers
- * to this receipt, not to cryptography. During the restore, `isBeingRestored` finds the ID at the path of the file. If the process dies
- * before it reports the result, `finishKilledSnapshot` reads the result from the receipt.
+ * Restores to a snapshot file like `writeSnapshot`, and writes a receipt next to it. The receipt is a small file with the ID and the result
+ * of the restore request. "Signed" refers to this receipt, not to cryptography.
+ *
+ * While the restore runs, `isBeingRestored` can find the request's ID from the snapshot's path. If the process dies before it reports the
+ * result, `finishKilledSnapshot` reads the result from the receipt.
  *
  * @throws EtcdOpsError as `writeSnapshot`; TARGET_OCCUPIED also while another process writes the file.
  */
@@ -77,7 +79,7 @@ export async function finishKilledSnapshot(target: string, id: string): Promise<
   return receipt.result;
 }
 
-/** Removes the staging directory in which the killed process built the file. */
+/** Removes the temporary directory in which a killed restore process was building the snapshot file. */
 async function removeLeftovers(path: string, id: string): Promise<void> {
   const left = await StagedDirectory.leftAt(path);
   if (left === undefined) return;

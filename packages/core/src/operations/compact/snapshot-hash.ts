@@ -16,7 +16,9 @@ export interface HashCheck {
   settle(): Promise<void>;
 }
 
-/** Starts to hash a snapshot on another thread. Only `settle` reports an error or an abort. */
+/**
+ * Starts to verify a snapshot's hash on another thread. An error or a cancellation is not reported until the result's `settle` is called.
+ */
 export function checkSnapshotHash(source: BoltFile, signal: AbortSignal | undefined): HashCheck {
   const hashing = hashInWorker({ path: source.path, bytes: source.fileBytes }, signal);
   hashing.catch(() => undefined);

@@ -9,7 +9,7 @@ import { withoutSuperseded } from './copy-scope.ts';
 export interface BeyondPolicyOptions {
   policy: RetentionPolicy;
   nowMs: number;
-  /** The states that passed a test restore in the source or the target, most recently tested first. */
+  /** The points in time that passed a test restore in the source or the target store, most recently tested first. */
   proven: readonly ProvenState[];
 }
 
@@ -38,7 +38,7 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
   return new Set(plan.remove.flatMap(({ keys }) => keys));
 }
 
-/** Merges the objects of the source and the target without duplicates, in inventory order. */
+/** Merges the lists of backups in the source and the target store. The result has no duplicates, and is sorted like an `Inventory`. */
 export function mergeTimelines(
   left: readonly TimelineInventory[],
   right: readonly TimelineInventory[],

@@ -55,7 +55,7 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
   if (item.kind === 'delta' && !isSmall) await assertDeltaEnd(item, options);
   if (item.differs === true) {
     // The object differs between the two stores. If it is small, read and verify the source's copy to find out whether that copy is
-    // damaged. A full snapshot is not read, because its size was already compared with its manifest.
+    // damaged. A full snapshot is not read here, because its size in the source was already checked against its manifest.
     if (isSmall) await readChecked(item, options);
     throw differs(item, options.target);
   }
@@ -91,9 +91,9 @@ function blameSource(error: unknown): never {
 }
 
 /**
- * Builds the error for a key whose content differs between the source and the target. Usually the copy skips that object and continues. The
- * exception is a timeline record, which identifies a cluster's history. If a different record appears in the target during the copy, the
- * target may belong to another cluster, so the whole copy is aborted.
+ * Builds the error for an object whose content differs between the source and the target. Usually the copy skips such an object and
+ * continues. The exception is a timeline record, which identifies a cluster's history. If the target receives a different timeline record
+ * while the copy is running, the target may belong to another cluster. The whole copy is then aborted.
  */
 function differs({ key }: CopyItem, target: ObjectStore): Error {
   const error = otherObject(key, target.description);
@@ -111,8 +111,8 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
 }
 
 /**
- * Ignores the error that a target object exceeds the read limit. That error means that the target object is longer than the source object,
- * so their contents differ.
+ * Ignores the error that an object in the target store is too large to read. The read is limited to the size of the source object, so this
+ * error only means that the two objects differ.
  */
 function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;

@@ -60,15 +60,17 @@ export interface CopyPlanOptions {
 }
 
 /**
- * Plans what to copy, in an order that keeps the target a valid repository at all times. The newest chain comes first. Within a chain, the
- * order is the full snapshot, its manifest, and then its deltas. Metadata documents come last. This function has no side effects.
+ * Plans what to copy, in an order that keeps the target a valid repository at all times. The newest chain (a full snapshot with its deltas)
+ * comes first. Within a chain, the order is the full snapshot, its manifest, and then its deltas. Metadata documents come last. This
+ * function has no side effects.
  * @throws EtcdOpsError NO_BACKUP
  */
 export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const planner = new CopyPlanner(sides);
   const usable = without(sides.source.inventory, options.unusable ?? new Set());
   const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
-  // Even if the source's only full snapshot is damaged, its deltas can continue a chain that the target already has.
+  // Even if the source's only full snapshot is damaged, its deltas are worth copying. They may continue backups that the target already
+  // has.
   const takesDeltas = !isEmpty && options.scope.kind === 'all';
   if (
     !sides.source.inventory.timelines.some(
@@ -97,9 +99,9 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
 }
 
 /**
- * Returns the small deltas that must be copied although they were merged into a larger delta. Garbage collection recognises a merged delta
- * only if the last of the small deltas in it is also in the store. So if the target already has some of the small deltas, it needs the last
- * one too. Otherwise garbage collection could not delete them.
+ * Returns the small deltas that must be copied although they were merged into a larger delta. Garbage collection deletes small deltas that
+ * a merged delta replaces, but only if the last of those small deltas is in the store. So if the target already has some of the small
+ * deltas, it also needs the last one. Otherwise they would never be deleted.
  */
 function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
@@ -137,8 +139,9 @@ function addTimeline(
 }
 
 /**
- * Returns the metadata to copy: the timeline and cluster records, the pins, and the verification results, recorded hashes and cluster facts
- * that belong to the copied backups.
+ * Returns the keys of the metadata to copy. This includes the records that describe the cluster and its histories (timelines), and the pins
+ * that protect backups from deletion. For the copied backups, it also includes the verification results, the hashes recorded from etcd, and
+ * the recorded information about the cluster.
  */
 function documentsOf(
   { source, target }: CopySides,

@@ -35,12 +35,12 @@ import { Warning } from '../../base/warnings.ts';
 //    target that contains another cluster.
 // 2. copy-scope.ts selects the full snapshots and deltas. beyond-policy.ts skips those that the target's retention policy would delete
 //    immediately.
-// 3. copy-plan.ts orders the objects in stages: the newest chain first, and within a chain the full snapshot, its manifest, and then its
-//    deltas.
+// 3. copy-plan.ts orders the objects in stages, beginning with the newest backups. Each full snapshot is followed by its manifest, and then
+//    by its deltas.
 // 4. copy-object.ts verifies each object in transit. If a merged delta is damaged, the smaller deltas that it replaces are copied instead.
 //
-// These objects are not copied: deltas that a merged delta replaces, incomplete full snapshots, the holds and marks of garbage collection,
-// and files of other programs.
+// These objects are not copied: deltas that a merged delta replaces, incomplete full snapshots, the records that coordinate garbage
+// collection (holds and marks), and files of other programs.
 //
 // Guarantees:
 // - The target is a valid repository at all times, although it may show a gap until the copy has finished.
@@ -65,7 +65,7 @@ export interface CopyOptions extends HistoryOptions {
   policy?: RetentionPolicy | undefined;
   /** Returns the keys of additional full snapshots and deltas to skip. It is called after both stores have been listed. */
   exclude?: (sides: CopySides) => Promise<ReadonlySet<string>> | ReadonlySet<string>;
-  /** Whether pins are copied when the whole repository is copied. The default is true. */
+  /** Whether to copy pins (records that protect backups from deletion) when the whole repository is copied. The default is true. */
   pins?: boolean;
   /** Plans the copy, but writes nothing. */
   dryRun?: boolean;
@@ -101,11 +101,13 @@ export interface CopyReport {
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
   foreign: number;
-  /** Warnings about the metadata records in the target. If the newest state was to be copied, warnings about that state are included. */
+  /**
+   * Warnings about the metadata records in the target. For the scope `newest`, this also warns if the newest revisions are not restorable.
+   */
   warnings: Warning[];
   /**
-   * The reason why the copy could not write a hold (a record that delays garbage collection) to the source. Without a hold, only the grace
-   * period of garbage collection protects the objects being read.
+   * The reason why the copy could not write a hold (a record that delays garbage collection) to the source. Without a hold, the objects
+   * being read are protected only by the delay between marking an object for deletion and deleting it.
    */
   holdProblem?: string;
 }
@@ -120,8 +122,8 @@ export interface CopyReport {
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  // A hold is a record that protects the source from garbage collection. A source with `asOfMs` needs no hold. It is a view of a versioned
-  // bucket at a past time, from which nothing can be deleted.
+  // A hold is a record that protects the source from garbage collection. It is not needed if the source has `asOfMs`. The source is then a
+  // view of a versioned bucket at a past time, and nothing can be deleted from that view.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {
@@ -222,8 +224,8 @@ async function readSide(
   cluster: string,
   signal: AbortSignal | undefined,
 ): Promise<CopySides['source']> {
-  // Build the inventory and the object map from the same listing. Two separate listings could differ, because a daemon may add objects at
-  // any time.
+  // Build both `inventory` and `objects` from one listing of the store. Two separate listings could differ, because a daemon may add
+  // objects at any time.
   const objects = new Map<string, ObjectInfo>();
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => objects.set(found.key, found) });
   return { inventory, objects };
@@ -268,7 +270,7 @@ class CopyRun {
     }
   }
 
-  /** Copies the items of another plan that have not been tried yet. */
+  /** Runs an additional copy plan, and skips the objects that this copy has already tried. */
   async runMore(plan: CopyPlan): Promise<void> {
     const stages = plan.stages.map((stage) => stage.filter(({ key }) => !this.#tried.has(key)));
     const items = stages.flat();

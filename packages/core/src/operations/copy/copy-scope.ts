@@ -20,14 +20,17 @@ export type CopyScope =
   /** Copies everything that is needed to restore any point in time since `timeMs` (milliseconds since the epoch). */
   | { kind: 'since'; timeMs: number };
 
-/** The backups to copy from one timeline. */
+/** The backups to copy from one timeline. A timeline is one history of the cluster, and a restore begins a new one. */
 export interface CopiedTimeline {
   timeline: number;
   /** The full snapshots, sorted by revision and then by time. */
   fulls: FullEntry[];
   /** The deltas, sorted by first revision and then by last revision. */
   deltas: DeltaEntry[];
-  /** The lease objects, sorted by revision and then by time. A lease object is omitted if a copied delta already contains its records. */
+  /**
+   * The objects that hold only lease TTLs, sorted by revision and then by time. Such an object is omitted if a copied delta has the same
+   * TTL records.
+   */
   leases: LeaseEntry[];
 }
 
@@ -41,8 +44,8 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
     case 'all':
       return timelines;
     case 'newest': {
-      // `allowOlder` is always set here, because the caller has already checked whether an older state is acceptable. If an object of this
-      // chain turns out to be damaged, the copy skips and reports it.
+      // `allowOlder` is always set here, because the caller has already checked whether an older state is acceptable. If one of the
+      // selected objects turns out to be damaged, the copy skips and reports it.
       const { full } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
       return chainOf(timelines, full.key);
     }

@@ -6,9 +6,10 @@ import { mergeTimelines } from './beyond-policy.ts';
 import type { CopyPlan, CopySides } from './copy-plan.ts';
 
 /**
- * Returns the range of restorable revisions to record in the target after a copy, or undefined if no new record is needed. A revision in
- * this range that cannot be restored is later reported as a gap. So the range includes backups that either store has lost. It excludes
- * backups that the source's retention policy deleted, or that the copy skipped. This function has no side effects.
+ * Returns the record that says which revisions should be restorable from the target after a copy. Returns undefined if no new record is
+ * needed. If a revision in the recorded range cannot be restored, it is later reported as a gap. Lost backups should be reported, so the
+ * range includes backups that either store has lost. It excludes backups that the source's retention policy deleted, or that the copy
+ * skipped. This function has no side effects.
  */
 export function promiseOfCopy({ source, target }: CopySides, { timelines }: CopyPlan): PromiseRecord | undefined {
   const after = { ...target.inventory, timelines: mergeTimelines(timelines, target.inventory.timelines) };

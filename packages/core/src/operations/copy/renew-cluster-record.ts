@@ -23,8 +23,8 @@ export async function renewClusterRecord(
   if (!sides.source.objects.has(key) || !sides.target.objects.has(key)) return;
   const [ours, theirs] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
   if (ours === undefined || theirs === undefined || ours.body.equals(theirs.body)) return;
-  // Do not overwrite a newer cluster record. When backups are copied back, the target is the primary store, where a running daemon keeps
-  // the record up to date.
+  // Do not overwrite a newer `cluster.json`. The target's file can be newer when backups are copied back to the primary store, because a
+  // running daemon keeps that store's file up to date.
   const isOutdated =
     ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
   if (!isOutdated && !losesSecrets(theirs.record, ours.record)) {

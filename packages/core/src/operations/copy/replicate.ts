@@ -1,9 +1,9 @@
 // Keeps an off-site copy (`replica`) in sync with one source store. Unlike a plain copy, it also removes the pins (protections from
 // deletion) that were removed in the source. See pin-releases.ts.
 //
-// After each complete copy, a receipt with a sequence number is written to the source, and then to the off-site copy. So the source's
-// receipt can be the older of the two only if the source is a cloned store, a reverted disk, or the store of a recovery drill. Copying from
-// such a source is refused.
+// After each complete copy, a receipt with a sequence number is written to the source, and then to the off-site copy. Normally, the
+// source's receipt is therefore at least as new as the off-site copy's receipt. If it is older, the source must be a cloned store, a
+// reverted disk, or the store of a recovery drill. Copying from that source is then refused.
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -38,12 +38,12 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   });
   if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
 
-  // Read the receipts again, because another copy from the same source may have finished in the meantime.
+  // Read the receipts (records of finished copies) again, because another copy from the same source may have finished in the meantime.
   const { sent, received } = await requireOwnReplica(options);
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
-      // Check that the pin is still absent from the source. The pins for diverged histories (disputes.ts) have fixed IDs, so a removed pin
-      // may have been created again.
+      // Before removing a pin (a protection from deletion) from the off-site copy, check that the source still does not have it. A removed
+      // pin may have been created again under the same ID, because the pins for diverged histories (disputes.ts) have fixed IDs.
       if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
       await source.delete([noteKey]);
     });
@@ -73,9 +73,9 @@ export async function readReceipts({
 }
 
 /**
- * Returns whether the off-site copy belongs to a different source store. The host that made the most recent copy may move its backups to a
- * new store, or copy them back. So a source without a receipt (a record of a finished copy) is accepted from that host, unless the off-site
- * copy was promoted.
+ * Returns whether the off-site copy belongs to a different source store. This is decided by the receipts (records of finished copies) in
+ * both stores. A source without a receipt is accepted only on the host that made the most recent copy, because that host may have moved its
+ * backups to a new store, or copied them back. It is never accepted if the off-site copy has been promoted to a primary store.
  */
 export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
   if (received === undefined) return false;

@@ -1,6 +1,7 @@
-// Decides whether two repositories contain the same history, so that one may be copied into the other. Equal cluster IDs are not enough,
-// because all clusters with the same settings have the same ID. Equal timeline records are enough, but the records can also differ for the
-// same history, because a new or emptied store gets a new record. If the records differ, the backups themselves are compared.
+// Decides whether two repositories contain the same history, so that one may be copied into the other. Equal cluster IDs do not prove this,
+// because all clusters with the same settings have the same ID. Each history (timeline) in a repository has a record that identifies it,
+// and equal records do prove it. However, the records can differ for the same history, because a new or emptied store gets a new record. In
+// that case, the backups themselves are compared.
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -20,7 +21,7 @@ export interface HistoryOptions {
   source: ObjectStore;
   target: ObjectStore;
   cluster: string;
-  /** Loads the decryption keys. It is called only if the rows of the backups have to be compared. */
+  /** Loads the decryption keys. It is called only if the contents of the backups have to be compared. */
   identities?: () => Promise<Identities | undefined>;
   signal?: AbortSignal | undefined;
 }
@@ -30,12 +31,13 @@ type Mismatch =
   | { kind: 'row'; revision: number }
   | { kind: 'unknown'; cause?: EtcdOpsError };
 
-/** @throws EtcdOpsError STORE_EXISTS if a timeline has different histories in the two stores; STORE_..., CANCELLED. */
+/** @throws EtcdOpsError STORE_EXISTS if the two stores hold different histories under the same timeline number; STORE_..., CANCELLED. */
 export async function requireSameHistory({ source, target }: CopySides, options: HistoryOptions): Promise<void> {
   for (const theirs of target.inventory.timelines) {
     const ours = source.inventory.timelines.find(({ timeline }) => timeline === theirs.timeline);
     const key = timelineRecordKey(options.cluster, theirs.timeline);
-    // Skip a timeline that has no record in one of the stores. That is normal for an imported timeline, and after an interrupted copy.
+    // Each history (timeline) normally has a record that identifies it. Skip the comparison if that record is missing in one of the stores,
+    // which is normal after an import or an interrupted copy.
     if (ours === undefined || !target.objects.has(key)) continue;
     if (ours.record !== undefined && isDeepStrictEqual(ours.record, theirs.record)) continue;
     const mismatch = await findMismatch(ours, theirs, options);
@@ -44,9 +46,9 @@ export async function requireSameHistory({ source, target }: CopySides, options:
 }
 
 /**
- * Returns whether a timeline record that appeared in the target during the copy describes the same history as the source. A daemon writes
- * that record when it is switched to the target store. `sides` must be the listings from before the copy, because the copied backups would
- * always match the source.
+ * Handles a timeline record (the record that identifies a cluster's history) that appeared in the target during the copy. Returns whether
+ * it describes the same history as the source. A daemon writes this record when it is reconfigured to use the target store. `sides` must be
+ * the listings from before the copy, because the copied backups would always match the source.
  */
 export async function isLateRecordOfSameHistory(
   key: string,
@@ -91,9 +93,10 @@ function sharesBackup(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Returns whether both stores have full snapshots from the same continuous capture of changes, which `capturedBy` identifies. Those
- * snapshots share a history, because a capture starts a new timeline whenever the history diverges. There is one exception: if the revision
- * goes backwards, a fleet has removed the cluster and reused its name for another cluster.
+ * Returns whether both stores have full snapshots that were taken during the same continuous capture of changes, which `capturedBy`
+ * identifies. Such snapshots belong to the same history, because a capture starts a new timeline whenever the history diverges. The
+ * exception is when the later snapshot has the lower revision. That means that the cluster was removed from a fleet, and its name was
+ * reused for another cluster.
  */
 function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const captures = new Set(ours.fulls.flatMap(({ manifest }) => manifest.capturedBy ?? []));
@@ -105,8 +108,8 @@ function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Compares the rows of both timelines up to the end of the shorter one. This also works after a compaction, which keeps the newest row of
- * every existing key.
+ * Compares the key versions in two backup histories (timelines), up to the last revision of the shorter history. This also works after a
+ * compaction, which keeps the newest version of every existing key.
  */
 async function compareRows(
   ours: TimelineInventory,

@@ -11,15 +11,15 @@ import { decodeRaftRequest } from '../replay/raft-request.ts';
 export interface RowDifference {
   revision: Revision;
   /**
-   * True if etcd cannot have written the row that the database contains, so the database is certainly damaged. If false, either the
-   * database or the replay of the raft log may be wrong.
+   * True if the member's database contains a key version that etcd cannot have written, so the database is certainly damaged. If false,
+   * either the database or the replay of the raft log may be wrong.
    */
   isDamage: boolean;
 }
 
 /**
- * Finds the first revision at which a member's database differs from one that was rebuilt by replaying the member's whole raft log. Rows of
- * the replay beyond the end of the database are not compared.
+ * Compares a member's database with a database that was rebuilt by replaying the member's whole raft log, and finds the first revision at
+ * which they differ. Revisions after the end of the member's database are not compared.
  */
 export async function findRowDifference(
   paths: { database: string; replay: string },
@@ -37,15 +37,16 @@ export async function findRowDifference(
   const yielder = new Yielder({ signal });
   let hasMore = replayed.first();
   for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
-    // The replayed database still has every row, because the replay does not run compactions. Skip the rows that a compaction has removed
-    // from the member's database.
+    // The rebuilt database still has every key version, because replaying the log does not run compactions. Skip the versions that a
+    // compaction has removed from the member's database.
     for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);
     }
     if (!hasMore || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
     if (!replayed.value.equals(stored.value)) {
-      // A row's version and create revision follow from the key's earlier rows, which were equal in both databases. So if only those two
-      // fields differ, the member's database is certainly damaged. This is not certain if a compaction has removed the earlier rows.
+      // The fields `version` and `create_revision` are determined by the key's earlier changes, which were equal in both databases. So if
+      // only those two fields differ, the member's database is certainly damaged. This is not certain if a compaction has removed the
+      // earlier changes.
       return differenceAt(stored.key, compactRevision < 1 && isSamePut(stored.value, replayed.value));
     }
     if (yielder.due(stored.value.length)) await yielder.turn();
@@ -54,8 +55,9 @@ export async function findRowDifference(
 }
 
 /**
- * Compares the lease IDs and the auth state of a database with those from a replay of the raft log. Both must end at the same raft entry.
- * TTLs are not compared, because etcd rounds a small TTL up to a minimum that depends on a setting which no file records.
+ * Compares the lease IDs and the auth state of a member's database with those of a database that was rebuilt from the raft log. Both
+ * databases must end at the same raft entry. TTLs are not compared. etcd rounds a small TTL up to a minimum, and that minimum depends on a
+ * setting that is not stored in the data directory.
  */
 export function findOtherDifference(paths: { database: string; replay: string }): 'leases' | 'users' | undefined {
   const [left, right] = [paths.database, paths.replay].map((path) => {

@@ -39,28 +39,30 @@ interface Anchor {
   position: number;
 }
 
-/** Digests of the rows of each revision, oldest first. */
+/** The digests of the puts and deletes in each revision, oldest revision first. */
 type RowDigests = Map<Revision, string[]>;
 
 const OVERLAP_REVISIONS_MAX = 1_000;
 /**
- * The minimum number of revisions that must be equal in the backups and the raft log. A smaller match could be a coincidence: revisions may
- * be missing between the backups and the log, and a client may have repeated one or two writes.
+ * To continue the backups with a raft log, at least this many revisions must be equal in both. A smaller overlap could be a coincidence: a
+ * client may have repeated one or two writes, while revisions are actually missing between the backups and the log.
  */
 const OVERLAP_REVISIONS_MIN = 3;
 /**
- * The maximum number of positions in one contiguous sequence of raft entries that are tried as the match for the backups. Each attempt
- * costs a restore.
+ * The number of attempts to find the position in the raft log at which the backups end. The limit applies to each contiguous sequence of
+ * log entries. Each attempt costs a restore.
  */
 const ANCHORS_MAX = 3;
 /** The TTL assumed for a lease whose grant is unknown, as in a restore. */
 const UNKNOWN_TTL_SECONDS = 60;
 
 /**
- * Rebuilds a damaged member's database by restoring the backups and applying the rest of the member's raft log on top. A delta does not
- * record its raft index, so its position in the log is found by content. The anchor is a put that occurs exactly once in the newest
- * revisions and once in the log. The log is applied from the anchor, and must reproduce every later revision of the backups. Each of `runs`
- * is a contiguous sequence of intact log entries.
+ * Rebuilds a damaged member's database by restoring the backups and applying the rest of the member's raft log on top. `runs` are the
+ * contiguous sequences of intact log entries.
+ *
+ * A delta does not record its raft index, so its position in the log must be found by comparing content. This function looks for an
+ * "anchor": a put that occurs exactly once in the newest revisions of the backups, and exactly once in the log. It applies the log from
+ * that put on, and checks that this reproduces every later revision of the backups.
  * @returns the applied entries, or undefined if no position in the log could be confirmed.
  */
 export async function continueBackups(

@@ -19,7 +19,9 @@ const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   ],
 };
 
-/** Commands that hold a lock. They print a line once they have it, and keep it until their input ends. */
+/**
+ * External commands that acquire and hold a file lock. Each prints a line once it has the lock, and keeps the lock until its stdin closes.
+ */
 const HOLDERS: typeof PROBES = {
   flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'sh', '-c', 'echo; read _'],
   perl: (path) => [
@@ -32,7 +34,10 @@ const HOLDERS: typeof PROBES = {
 
 export interface LockHolder {
   path: string;
-  /** The process ID. The kernel does not report it for a process in another container, or for an open file description lock. */
+  /**
+   * The ID of the process that holds the lock. The kernel does not report it for a process in another container, or for an open file
+   * description lock.
+   */
   pid: number | undefined;
 }
 

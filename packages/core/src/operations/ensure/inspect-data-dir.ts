@@ -37,7 +37,7 @@ export interface DataDirFacts {
   isRemoved?: boolean;
   databaseBytes: number;
   walBytes: number;
-  /** The digest of the rows of the revision in `digestOf`, or null if the database has no row of that revision. */
+  /** The digest of the puts and deletes in the revision that the option `digestOf` selects. It is null if the database has none. */
   digest: string | null | undefined;
 }
 
@@ -61,11 +61,13 @@ export interface InspectOptions {
   walDir?: string | undefined;
   /** Release line of the etcd that will start (`3.7`); default: the one recorded in the database. */
   etcdVersion?: string | undefined;
-  /** Also read every page of the database, and compare its newest rows with the log; default: true. */
+  /** Whether to read every page of the database, and to compare its newest revisions with the raft log. The default is true. */
   checkPages?: boolean;
-  /** Whether to replay the raft log to compute `startRevision`, which may read all rows. The default is the value of `checkPages`. */
+  /**
+   * Whether to replay the raft log to compute `startRevision`. This may read the whole database. The default is the value of `checkPages`.
+   */
   applyLog?: boolean;
-  /** Compute the digest of this revision's rows, to compare it with a backup's. */
+  /** A revision whose puts and deletes are hashed, so that the caller can compare them with a backup. */
   digestOf?: Revision | undefined;
   signal?: AbortSignal | undefined;
 }

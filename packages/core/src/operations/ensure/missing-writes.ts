@@ -8,9 +8,12 @@ export interface MissingWrites {
   appliedIndex: number;
   /** The highest raft index that any file of the directory mentions. */
   lastIndex: number;
-  /** The number of unreadable entries after `appliedIndex`, up to `lastIndex`. */
+  /** The number of unreadable raft entries after `appliedIndex`, up to `lastIndex`. */
   unreadableEntries: number;
-  /** The number of puts, deletions and transactions in that range that are readable, but cannot be applied because they follow a gap. */
+  /**
+   * The number of puts, deletions and transactions after `appliedIndex` that are readable, but cannot be applied because earlier raft
+   * entries are missing.
+   */
   unappliedWrites: number;
   /** The first few keys that the unapplied writes would have changed. */
   keys: string[];

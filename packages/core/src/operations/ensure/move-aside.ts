@@ -11,9 +11,9 @@ export interface MovedAside {
 }
 
 /**
- * Moves a member's data or WAL directory out of the way without deleting it, by renaming `<path>` to `<path>.broken-<time>`. A mounted
- * volume cannot be renamed, so etcd's files are then moved into its subdirectory `<what>.broken-<time>`. Those files are `member` in a data
- * directory, or the segments in a separate WAL directory.
+ * Moves a member's data or WAL directory out of the way without deleting it, by renaming `<path>` to `<path>.broken-<time>`. A mount point
+ * cannot be renamed, so in that case etcd's files are moved into `<path>/<what>.broken-<time>` instead. For a data directory, this moves
+ * the `member` directory. For a separate WAL directory, it moves the WAL segments.
  */
 export async function moveAside(path: string, options: { what: 'member' | 'wal'; stamp: string }): Promise<MovedAside> {
   const directory = resolve(path);

@@ -15,7 +15,10 @@ import { matchLog } from '../replay/match-log.ts';
 export interface Base {
   path: string;
   entries: LogEntry[];
-  /** The position in the log after those entries. etcd 3.4 does not store the term in its database. */
+  /**
+   * The raft index and term after the entries have been applied. The term may be unknown, because etcd 3.4 does not store it in its
+   * database.
+   */
   end: { index: number; term: number | undefined };
 }
 

@@ -12,8 +12,9 @@
  *
  * Guarantees:
  * - The directory is only read, and no log entry after a gap is applied. `missing-writes.ts` lists the writes that were not applied.
- * - A database has no checksums, and a replay of the log may be wrong, so the states from bases 1 and 2 are compared if both exist
- *   (`compare-replay.ts`). The replay is preferred only if a row of the database is certainly damaged. Every difference is reported.
+ * - A database has no checksums, and a replay of the log may be wrong. So if bases 1 and 2 both give a state, the two states are compared
+ *   (`compare-replay.ts`). The state from the log alone is preferred only if the database is certainly damaged. Every difference is
+ *   reported.
  * - The caller compares the state with the backups before using it.
  */
 import { statSync } from 'node:fs';
@@ -40,8 +41,8 @@ export interface SalvageOptions {
   /** An empty directory with enough disk space for two copies of the database. */
   scratchDir: string;
   /**
-   * Yields the full snapshots to which the log might be applied, newest first. It is called only if the databases in the directory are not
-   * enough.
+   * Yields the full snapshots on top of which the raft log might be replayed, newest first. It is called only if the databases in the data
+   * directory do not lead to the end of the log.
    */
   fulls?: ((clusterId: bigint | undefined) => AsyncIterable<{ key: string; path: string }>) | undefined;
   /** Returns the backups including their deltas. They are used if the oldest entries of the log are newer than every full snapshot. */
@@ -56,8 +57,8 @@ export interface SalvagedState {
   path: string;
   info: StoreInfo;
   /**
-   * The base to which the log entries were applied: a database of the directory, that database before its last commit, an empty database, a
-   * full snapshot, or the deltas.
+   * The database on top of which the raft log was replayed. It is one of these: a database in the data directory, that database as it was
+   * before its last commit, an empty database, a full snapshot, or a database restored from the deltas.
    */
   source: { kind: 'database' | 'previous-commit' | 'log' | 'backup' | 'deltas'; name: string };
   appliedEntries: number;
@@ -142,8 +143,8 @@ async function chooseOwnState(
     log.runs[0]!,
     options.signal,
   );
-  // The replayed state may replace the database only if the replay has no uncertainties, and has at least as many revisions. If the
-  // database has more revisions, an operator copied it into the directory.
+  // The state rebuilt from the raft log may replace the database only if the replay met no uncertainties, and produced at least as many
+  // revisions. A database with more revisions than the whole log must have been copied into the directory by an operator.
   const mayReplace = countDoubts(replay.doubts) === 0 && replay.info.revision >= database.info.revision;
   const trusted = mayReplace && difference?.isDamage !== false ? 'log' : 'database';
   const state = trusted === 'log' ? replay : database;
@@ -159,8 +160,8 @@ async function chooseOwnState(
 }
 
 /**
- * Tries one starting database after another. It stops when the recovered state reaches the highest raft index that the data directory
- * mentions.
+ * Searches for a database on top of which the raft log can be replayed, by trying one candidate after another. It stops when the recovered
+ * state reaches the highest raft index that the data directory mentions.
  */
 class BaseSearch {
   best: SourcedBase | undefined;
@@ -251,8 +252,8 @@ async function build(base: SourcedBase, name: string, { scratchDir, signal }: Sa
 }
 
 /**
- * Builds a state from the log alone. Returns undefined unless the log begins at the creation of the cluster, reaches `reachedIndex`, and
- * contains at least the cluster version.
+ * Rebuilds the database from the raft log alone. Returns undefined unless the log begins at the creation of the cluster, reaches
+ * `reachedIndex`, and includes the entry that sets the cluster version.
  */
 async function buildFromLog(
   log: SalvagedWal,

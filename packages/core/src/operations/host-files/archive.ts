@@ -8,8 +8,8 @@ import { HOST_FILES_BYTES_MAX, HOST_FILES_MAX, type HostFile } from './host-file
 /** The maximum overhead of one tar entry: two headers of 512 bytes, the PAX records, and padding. */
 const ENTRY_BYTES_MAX = 16 * 1024;
 /**
- * Custom PAX records that store names which are not valid UTF-8, in base64, because PAX supports only UTF-8. The standard records contain a
- * readable form of the name for other programs.
+ * The names of our own PAX records (tar's extended headers). PAX supports only UTF-8, so these records hold, in base64, file names that are
+ * not valid UTF-8. For other programs, the standard records contain a readable form of the file name.
  */
 const RAW_PATH = 'ETCDOPS.path';
 const RAW_LINK = 'ETCDOPS.linkpath';

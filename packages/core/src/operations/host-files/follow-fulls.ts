@@ -10,9 +10,9 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;
 /**
- * The interval between the store listings that search for a new timeline (a new history of the cluster, such as after a restore). These
- * listings are expensive, because each also returns a whole page of recorded hashes. They are needed only if the new timeline has no
- * timeline record.
+ * How often the store is listed to search for a new timeline (a new history of the cluster, such as after a restore). Usually a new
+ * timeline is found through its timeline record, so the search matters only if that record is missing. The search is expensive, because
+ * each listing also returns a whole page of the objects that hold hashes recorded from etcd.
  */
 const SEARCH_PERIOD_MS = 3_600_000;
 
@@ -25,8 +25,8 @@ export interface NewestFull extends FullKeyFacts {
 }
 
 /**
- * Polls a repository for its newest full snapshot and the host files that are stored with it. A poll usually takes one stat and one short
- * listing.
+ * Polls a repository for its newest full snapshot, and for the host files (such as certificates) that are stored with that snapshot. A poll
+ * usually takes two requests to the store: one `stat`, and one short listing.
  */
 export class FullFollower {
   readonly #store: ObjectStore;
@@ -41,7 +41,7 @@ export class FullFollower {
     this.#cluster = cluster;
   }
 
-  /** Returns the newest complete full snapshot of the newest timeline. @throws EtcdOpsError STORE_... */
+  /** Returns the newest complete full snapshot in the cluster's most recent history (timeline). @throws EtcdOpsError STORE_... */
   async newest(): Promise<NewestFull | undefined> {
     if (await this.#mayHaveNewTimeline()) {
       for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
@@ -73,7 +73,7 @@ export class FullFollower {
     return (await this.#store.stat(timelineRecordKey(this.#cluster, this.#timeline + 1))) !== undefined;
   }
 
-  /** Returns the number of the next timeline in the store, or 0 if the current one is the newest. */
+  /** Returns the number of the next history (timeline) of the cluster in the store, or 0 if the current timeline is the newest. */
   async #nextTimeline(): Promise<number> {
     // Timeline folders are named like `t00000001/`. `~` sorts after every key inside one, so the listing skips the current timeline.
     const after =

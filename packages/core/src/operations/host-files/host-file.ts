@@ -40,7 +40,7 @@ export interface FileProblem {
    * a size limit is exceeded, and `changing` that the file changed during every attempt to read it.
    */
   problem: 'missing' | 'rights' | 'kind' | 'size' | 'changing' | 'unreadable';
-  /** Completes the sentence: `/etc/x cannot be backed up: ...`. */
+  /** The reason why the file was refused. It is appended to a message such as `/etc/x cannot be backed up: `. */
   why: string;
   remedy?: LocalizedText;
   cause?: unknown;

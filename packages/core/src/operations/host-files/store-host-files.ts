@@ -47,8 +47,8 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
 }
 
 /**
- * Finishes an interrupted `carryHostFiles`. The newest full snapshot may have been built from an older snapshot and its deltas. In that
- * case, this function copies any missing host files from the older snapshot. Returns whether anything was copied.
+ * Finishes an interrupted copy of host files (see `carryHostFiles`). The newest full snapshot may have been built from an older snapshot
+ * and its deltas. In that case, this function copies any missing host files from the older snapshot. Returns whether anything was copied.
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
   const newest = newestFullOf({ timelines });

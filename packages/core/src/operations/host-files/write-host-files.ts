@@ -69,7 +69,7 @@ export async function writeHostFiles(
       for (const file of missing.filter(({ type }) => type === 'symlink')) await tree.writeLink(file, overwrite);
     } finally {
       // Set the modes and times of directories last, because a directory may be read-only, and writing into it changes its time. Set them
-      // after a failure too, because a retry does not change directories that already exist.
+      // even if writing a file has failed, because a retry would skip the directories that already exist.
       for (const { folder, path } of made.toReversed()) await tree.finish(path, folder);
     }
     return { written: missing.length, unchanged: files.length - folders.length - missing.length };

@@ -85,12 +85,13 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
   } catch (error) {
     throw namingFile(path, error);
   } finally {
-    // Wait for the hash check first. If the hash is wrong, that error is reported instead, because it explains the structural error.
+    // Before reporting the structural error, wait for the check of the snapshot's hash. If the hash is wrong, report that instead, because
+    // it explains the structural error.
     await hashing?.settle();
   }
 }
 
-/** Adds the file's path to an error, because the code that reads rows does not know the path. */
+/** Adds the database file's path to an error, because the code that decodes the keys does not know the path. */
 function namingFile(path: string, error: unknown): unknown {
   if (!isEtcdOpsError(error, 'MVCC_DAMAGED') || error.facts['path'] !== undefined) return error;
   return new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${error.message}`, facts: { path }, cause: error });

@@ -14,7 +14,10 @@ import { isOutOfSpace } from '../../disk/describe-shortage.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;
-  /** The unpacked size according to the manifest. It limits how much a malformed file can write. */
+  /**
+   * The size of the decompressed database according to the manifest. It limits how much is written to disk when a malformed file is
+   * unpacked.
+   */
   plainBytes?: number | undefined;
   tempDir?: string | undefined;
   signal?: AbortSignal | undefined;

@@ -18,7 +18,7 @@ export interface RecognisedFile {
   kind: FileKind;
   /** Compression of the whole file; only databases are compressed. */
   codec: Codec;
-  /** The archive format. An archive counts as a database, because only the snapshot inside it is read. */
+  /** The archive format, if the file is an archive. The kind of an archive is `database`, because only the snapshot inside it is read. */
   archive?: 'zip' | 'tar';
   /** Set for a file that is encrypted with age. Its kind is then derived from its name. */
   encryption?: 'age';

@@ -12,7 +12,9 @@ import { eventsToDeltas } from './events-to-deltas.ts';
 import { readDeltaJson, writeNewFile } from './foreign-bytes.ts';
 import type { ForeignObject } from './foreign-repository.ts';
 
-/** An imported delta above this size is split into several etcd-ops deltas, because each is built in memory. */
+/**
+ * A delta of another backup tool that exceeds this size is imported as several etcd-ops deltas, because each of those is built in memory.
+ */
 const DELTA_BYTES_TARGET = 16 * 1024 * 1024;
 
 /** The etcd-ops repository into which the backups of another tool are imported. */
@@ -38,7 +40,7 @@ export interface AdoptedDelta {
 
 /**
  * Imports a delta of the earlier Go implementation of etcd-ops or of gardener's etcd-backup-restore. The delta is verified against its own
- * SHA-256, and then converted row by row. The conversion is deterministic, so importing the same delta again changes nothing.
+ * SHA-256, and then converted change by change. The conversion is deterministic, so importing the same delta again changes nothing.
  * @throws DamagedObjectError naming the source delta; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptDelta(
@@ -93,8 +95,8 @@ async function* readEvents(json: AsyncIterable<Buffer>): AsyncGenerator<KeyEvent
 }
 
 /**
- * Returns the epoch of an imported delta. The epoch normally identifies the process that captured the rows; here it identifies the source
- * object.
+ * Returns the value for the `epoch` field of an imported delta. That field normally identifies the process that captured the changes. For
+ * an imported delta, it is derived from the name of the original file.
  */
 function epochOf(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32);

@@ -14,7 +14,9 @@ import { adoptDelta, type AdoptTarget } from './adopt-delta.ts';
 import { adoptFull } from './adopt-full.ts';
 import type { ForeignObject, ForeignRepository } from './foreign-repository.ts';
 
-/** What to import from another tool's repository: the objects for one restore target, or a whole timeline. */
+/**
+ * What to import from another tool's repository: either the objects that one restore needs, or a whole history (timeline) of the cluster.
+ */
 export type AdoptScope = RestoreTarget | { kind: 'timeline'; timeline?: number | undefined };
 
 /** Options for converting (adopting) backups of the Go etcd-ops or of gardener's etcd-backup-restore to the format of etcd-ops. */
@@ -26,9 +28,12 @@ export interface AdoptOptions extends AdoptTarget {
 }
 
 export interface Adopted {
-  /** The inventory of the converted backups in `AdoptTarget.store`. They are verified, and have exact revisions and complete rows. */
+  /**
+   * The list of the converted backups in `AdoptTarget.store`. Unlike the originals, they have been verified, and their revisions are exact
+   * and their contents complete.
+   */
   inventory: Inventory;
-  /** The requested scope, expressed as a restore target in `inventory`. */
+  /** The restore target that corresponds to the requested `AdoptScope`, for use with the converted backups in `inventory`. */
   target: RestoreTarget;
   /**
    * Returns the name that a converted backup had in the other tool's repository. Reports show this original name, because users do not know
@@ -40,8 +45,9 @@ export interface Adopted {
 }
 
 /**
- * Imports only the objects that the scope needs from another tool's repository. Like `restoreAround`, it skips a damaged object if other
- * objects can restore the same revision. The caller decides whether `latest` may be older than the last captured revision.
+ * Imports backups from another tool's repository, but only the objects that the requested `AdoptScope` needs. Like `restoreAround`, it
+ * skips a damaged object if other objects can restore the same revision. The caller decides whether `latest` may be older than the last
+ * captured revision.
  * @throws EtcdOpsError as `planRestore`; DamagedObjectError if no other objects can restore the revision; STORE_..., CANCELLED.
  */
 export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
@@ -95,7 +101,7 @@ function withNewest(inventory: Inventory, damage: DamagedObjectError): DamagedOb
   }
 }
 
-/** Returns the keys of the objects that the scope needs. They are chosen by their names, without reading them. */
+/** Returns the keys of the objects that must be imported for `scope`. The objects are chosen by their names, without reading them. */
 function keysFor(inventory: Inventory, scope: AdoptScope): Set<string> {
   switch (scope.kind) {
     case 'timeline': {
@@ -117,8 +123,8 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
 }
 
 /**
- * Selects the backups that are needed to restore a revision. If no delta contains the revision, the first full snapshot after it is chosen.
- * That snapshot's history may include the revision, although its name does not show this.
+ * Selects the backups that are needed to restore a revision. If no delta contains the revision, the first full snapshot after that revision
+ * is chosen. The snapshot may still hold the revision in its MVCC history, although the snapshot's name does not show this.
  */
 function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
@@ -151,7 +157,8 @@ function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind
   for (const { timeline, fulls, deltas } of timelinesFor(inventory, target.timeline)) {
     const next = deltas.find(({ lastObservedMs }) => lastObservedMs > target.timeMs);
     if (next === undefined) continue;
-    // Exclude the full snapshots that a plan would use instead of this delta, because the delta's own rows are needed.
+    // The changes in this delta are needed to find the exact revision. So exclude the later full snapshots, which a restore plan would
+    // otherwise use instead of the delta.
     const exclude = new Set(fulls.filter(({ revision }) => revision >= next.first).map(({ key }) => key));
     try {
       const after = planRestore(inventory, { kind: 'revision', revision: next.last, timeline }, { exclude });

@@ -37,7 +37,7 @@ export interface AdoptedFull {
 
 /**
  * Imports another tool's full snapshot. It decompresses the file, verifies etcd's trailing SHA-256 and every page, and reads the exact
- * revision and compact revision. The snapshot is then stored with a manifest, like any other.
+ * revision and compact revision. The snapshot is then stored with a manifest, like a snapshot that etcd-ops took itself.
  * @throws DamagedObjectError naming the source snapshot; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptFull(source: ImportSource, full: ForeignFull, target: AdoptTarget): Promise<AdoptedFull> {

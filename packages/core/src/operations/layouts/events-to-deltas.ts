@@ -7,7 +7,7 @@ import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import { RowBlock, RowBlockBuilder } from '../../formats/rows/row-block.ts';
 import type { KeyEvent } from './event-scanner.ts';
 
-/** Size of the batches in which rows go to the encoder. */
+/** The size of the batches in which key changes are passed to the delta encoder. */
 const BLOCK_BYTES = 256 * 1024;
 /**
  * The resolution with which the times of revisions are recorded. A finer resolution would enlarge the delta, because each recorded time
@@ -20,7 +20,7 @@ export interface EventsToDeltasOptions {
   /** The revision range in the name of the other tool's delta. */
   first: number;
   last: number;
-  /** A delta ends at the first revision boundary after this many bytes. */
+  /** Once an output delta has reached this many bytes, it is closed at the end of the current revision. */
   bytesMax: number;
   signal?: AbortSignal | undefined;
 }
@@ -83,7 +83,7 @@ class DeltaBuilder {
       : this.#encoder.byteLength + this.#builder.byteLength;
   }
 
-  /** Returns the size of the row in bytes. */
+  /** Adds one event to the delta, and returns its stored size in bytes. */
   add({ isDelete, kv, observedMs }: KeyEvent, sub: number): number {
     const { key, modRevision } = kv;
     const value = encodeKeyValue(

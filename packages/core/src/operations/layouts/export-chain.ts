@@ -20,8 +20,8 @@ import type { ForeignRepository } from './foreign-repository.ts';
 import { foreignPath, type ForeignLayout } from './snapshot-name.ts';
 
 /**
- * The size of an exported delta. The other tools parse a whole delta in memory during a restore, and write deltas up to this size
- * themselves.
+ * The target size of an exported delta. The Go etcd-ops and gardener parse a whole delta in memory during a restore, and their own deltas
+ * have up to this size.
  */
 const EXPORT_DELTA_BYTES = 10 * 1024 * 1024;
 export const EXPORT_CODECS = ['none', 'gzip', 'zlib'] as const;
@@ -30,18 +30,19 @@ export type ExportCodec = (typeof EXPORT_CODECS)[number];
 /** One full snapshot and the deltas that follow it. */
 export interface ExportLink {
   full: FullEntry;
-  /** False when the other tool already has the full snapshot. */
+  /** Whether the full snapshot has to be written. It is false if the other backup tool's repository already has the snapshot. */
   writesFull: boolean;
   /** The last revision in the deltas after this full snapshot, or the snapshot's own revision if there are no deltas. */
   to: number;
-  /** Last revision that the other tool already has. */
+  /** The last revision that the other backup tool's repository already has. */
   reached: number;
 }
 
 /**
- * Plans the export of a timeline to the repository of another backup tool (the Go etcd-ops or gardener). Returns one link per full
- * snapshot, with the revisions to write as deltas after it. Skips what the target already has.
- * @throws EtcdOpsError TARGET_OCCUPIED when the target is ahead of the source: it has a different history.
+ * Plans the export of one backup history (timeline) to the repository of another backup tool (the Go etcd-ops or gardener). Returns one
+ * `ExportLink` for each full snapshot, with the revisions to write as deltas after that snapshot. Backups that the target already has are
+ * skipped.
+ * @throws EtcdOpsError TARGET_OCCUPIED if the target has later revisions than the source, which means that it holds a different history.
  */
 export function planExport(
   { fulls, deltas }: TimelineInventory,
@@ -249,8 +250,9 @@ class DeltaWriter {
   }
 
   /**
-   * Returns the last revision that had been exported when the source delta `entry` was started. The caller skips the rows up to that
-   * revision. The value does not change while the blocks of `entry` are exported, because one revision may span several blocks.
+   * Returns the last revision that had already been exported before the source delta `entry` was begun. The caller skips that delta's
+   * changes up to this revision. The value stays the same for all blocks of `entry`, because one revision may span several blocks, and none
+   * of them may be skipped.
    */
   clip(entry: DeltaEntry): number {
     if (entry !== this.#entry) this.#clip = this.last;

@@ -6,9 +6,9 @@ import { parseForeignKey, type ForeignKey, type ForeignLayout } from './snapshot
 
 const UNKNOWN_SHA256 = '0'.repeat(64);
 
-/** A snapshot of another tool. */
+/** A full snapshot or delta that another backup tool wrote. */
 export interface ForeignObject extends ForeignKey, ObjectInfo {
-  /** The number of the snapshot's timeline, starting at 1. It is derived from the object names. */
+  /** The number of the continuous history (timeline) to which the backup belongs, starting at 1. It is derived from the object names. */
   timeline: number;
 }
 
@@ -19,8 +19,8 @@ export interface ForeignRepository {
   objects: ForeignObject[];
   /**
    * A list of the backups for planning restores, built from the object names alone. A name gives the revision of a full snapshot, but not
-   * its compact revision. The two are assumed to be equal, so restore plans expect no history in the snapshot. The hashes, IDs and versions
-   * in the manifests are empty.
+   * its compact revision. The snapshot is assumed to be compacted at its own revision, so no restore plan relies on older revisions in it.
+   * The hashes, IDs and versions in the manifests are empty.
    */
   inventory: Inventory;
 }
@@ -55,15 +55,15 @@ export async function readForeignRepository(
 }
 
 /**
- * Returns whether the cluster's folder may contain backups of another tool. It returns false if the inventory's listing found no such
- * files.
+ * Returns whether the cluster's folder may contain backups of another tool. Returns false if listing the folder found only files of
+ * etcd-ops.
  */
 export function mayHaveForeign({ cluster, foreign }: Inventory): boolean {
   const prefix = clusterPrefix(cluster);
   return prefix !== `${cluster}/` || foreign.some((key) => parseForeignKey(key.slice(prefix.length)) !== undefined);
 }
 
-/** The layout of the newest snapshot. */
+/** Returns which tool's directory layout the newest snapshot uses. */
 function layoutOf(found: readonly ForeignKey[]): ForeignLayout | undefined {
   const newest = found.reduce<ForeignKey | undefined>(
     (best, one) => (best !== undefined && best.createdSeconds > one.createdSeconds ? best : one),

@@ -19,9 +19,9 @@ export interface ImportJob {
 }
 
 /**
- * Returns all snapshots of another tool's repository. Within each timeline, full snapshots come before deltas. A full snapshot's manifest
- * marks the target's backups as imported, and this order writes that mark even if the import is interrupted. The deltas of a timeline
- * without a full snapshot are skipped, because they cannot be restored.
+ * Returns all snapshots of another tool's repository. Within each continuous history (timeline), full snapshots come before deltas. The
+ * reason is that only the manifest of a full snapshot marks the target's backups as imported, and that mark must exist even if the import
+ * is interrupted. If a timeline has no full snapshot, its deltas are skipped, because they cannot be restored.
  */
 export function importItemsOf({ objects }: ForeignRepository): ImportItem[] {
   const fulls = objects.filter(({ kind }) => kind === 'full');
@@ -54,7 +54,8 @@ export interface ImportReport {
 }
 
 /**
- * Plans an import. The target must be empty or contain only imports: otherwise, imported revisions would mix with captured ones.
+ * Plans an import. The target repository must be empty, or contain only imported backups. Otherwise imported revisions would be mixed with
+ * revisions that etcd-ops captured itself.
  * @throws EtcdOpsError TARGET_OCCUPIED, STORE_..., CANCELLED.
  */
 export async function planImport(job: ImportJob, { store, cluster, signal }: AdoptTarget): Promise<ImportStep[]> {
@@ -94,7 +95,7 @@ function numberTimelines(
     const fulls = items.filter((item) => item.kind === 'full' && item.timeline === timeline);
     const known = fulls.map(({ key }) => there.get(importIdOf(key))).find((number) => number !== undefined);
     const begins = Math.min(...fulls.map(({ last }) => last));
-    // The revision of a single file is unknown until it is read.
+    // When a single snapshot file is imported, its revision is given as 0, because it is unknown until the file is read.
     const continues = newest > 0 && numbers.size === 0 && (begins === 0 || begins >= end);
     const number = known ?? (continues ? newest : newest + 1);
     numbers.set(timeline, number);

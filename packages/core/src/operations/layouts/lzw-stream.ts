@@ -57,7 +57,7 @@ class LzwDecoder {
     if (used > 0) yield output.subarray(0, used);
   }
 
-  /** Pushes the bytes of a code onto the stack, last one first, and returns their number. */
+  /** Pushes the bytes that an LZW code stands for onto the stack, in reverse order. Returns the number of bytes. */
   #decode(code: number): number {
     if (code === CLEAR) {
       this.#width = WIDTH_MIN;

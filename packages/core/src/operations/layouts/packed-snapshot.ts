@@ -101,7 +101,7 @@ async function* onlyDatabase(
     const { head, bytes } = await decompress(content);
     if (names.length <= NAMES_SHOWN) names.push(name);
     if (!beginsDatabase(head)) {
-      // Leaving the loop closes the entry without unpacking the rest.
+      // Leaving the loop closes this archive entry without unpacking the rest of it.
       for await (const _ of bytes) break;
       continue;
     }

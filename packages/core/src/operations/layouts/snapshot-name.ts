@@ -43,7 +43,7 @@ export interface ForeignKey extends SnapshotName {
 const NAME = /^(Full|Incr)-(\d{1,19})-(\d{1,19})-(\d{1,12})((?:\.gz|\.zlib|\.Z)?)((?:\.final)?)$/;
 const PLACE = /^(?:(Backup-\d{8})|(v1)\/Backup-\d{1,12}|(v2))\/([^/]+)$/;
 
-/** Returns undefined for a name that neither tool would recognise as a snapshot. */
+/** Parses the file name of a snapshot of the Go etcd-ops or gardener. Returns undefined if neither tool would recognise the name. */
 export function parseSnapshotName(name: string): SnapshotName | undefined {
   const [, kind, firstDigits, lastDigits, created, suffix, final] = NAME.exec(name) ?? [];
   const [first, last] = [Number(firstDigits), Number(lastDigits)];
@@ -72,8 +72,8 @@ export function parseForeignKey(path: string): ForeignKey | undefined {
   const name = file === undefined ? undefined : parseSnapshotName(file);
   if (name === undefined) return undefined;
   if (seed !== undefined) {
-    // The Go etcd-ops supports neither lzw nor final snapshots, and its names have at most one suffix. Any other name is not one of its
-    // snapshots.
+    // The Go etcd-ops never uses lzw, never marks a snapshot as final, and puts at most one suffix on a name. A file that breaks these
+    // rules is not one of its snapshots.
     return name.isFinal || name.codec === 'lzw' ? undefined : { ...name, layout: 'seed', version: 'seed' };
   }
   return { ...name, layout: 'gardener', version: (v1 ?? v2) as 'v1' | 'v2' };

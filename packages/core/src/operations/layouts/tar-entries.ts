@@ -38,8 +38,8 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
         continue;
       }
       overhead -= size;
-      // Wrap the entry in a generator, which runs concurrent reads one after another. The caller gets only its `next` method, because
-      // closing the generator would close the whole archive.
+      // Wrap the tar entry in a generator, because a generator serialises concurrent reads. The caller gets only the generator's `next`
+      // method, because closing the generator would close the whole archive.
       const chunks = (async function* () {
         yield* entry as Bytes;
       })();

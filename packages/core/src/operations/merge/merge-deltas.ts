@@ -55,15 +55,15 @@ export interface MergedDelta {
 }
 
 /**
- * The number of buffers per write: four blocks, each with its header and padding. Writes are batched, because passing a write to another
- * thread costs as much as hashing a block.
+ * The number of buffers that are written together. This is enough for four blocks of a delta, because a block consists of three buffers:
+ * header, content and padding. Writes are batched, because passing a write to another thread costs as much as hashing a block.
  */
 const PARTS_PER_WRITE = 12;
 
 /**
- * Merges several deltas into one delta with the same rows, leases and times. The rows are streamed, and the result is read back and
- * verified. The inputs are kept, and only garbage collection deletes them. After a crash at any point, the repository is either unchanged
- * or has one more delta.
+ * Merges several deltas into one delta with the same key changes, lease records and observation times. The changes are streamed, and the
+ * result is read back and verified. The input deltas are kept, and only garbage collection deletes them. After a crash at any point, the
+ * repository is either unchanged or has one more delta.
  *
  * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED, PROOF_FAILED
  * for deltas of diverged histories, and CONFIG_INVALID if encrypted deltas would be merged into an unencrypted one.
@@ -198,7 +198,7 @@ async function writeMerged(
     spoolDir: scratch,
     identities,
     signal,
-    // No SHA-256 is needed, because every row that is used is covered by the CRC of its block.
+    // The delta's SHA-256 need not be verified, because all data that is read from it is covered by the CRCs of its blocks.
     sha256: 'none',
     onBytes: (bytes) => options.onBytes?.(bytes),
   });

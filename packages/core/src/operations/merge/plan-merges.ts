@@ -7,17 +7,18 @@ import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/invento
 
 export interface MergePolicy {
   /**
-   * The lengths of the time windows, in ascending order. The deltas of each window become one object. Each length MUST be a multiple of the
-   * previous one.
+   * The lengths of the time windows for merging, in ascending order. The deltas within one window are merged into a single delta. Each
+   * length MUST be a multiple of the previous length.
    */
   windowsMs: readonly number[];
   /**
-   * The time to wait after a window has ended before it is merged. An uploader that was offline may still upload deltas for that window.
+   * How long to wait after the end of a time window before its deltas are merged. An uploader that was offline may still upload deltas for
+   * that window.
    */
   settleMs: number;
   /**
-   * The maximum stored size of the deltas in one time window. A window above this size is not merged, and keeps the deltas that were merged
-   * for shorter windows.
+   * The maximum total size of the deltas in one time window. If they are larger, they are not merged into one delta, although the shorter
+   * windows within that window are still merged.
    */
   bytesMax: number;
 }
@@ -36,13 +37,13 @@ export interface MergeJob {
    * if no deltas overlap.
    */
   overlaps?: Overlap[];
-  /** The lease objects whose records are merged in: those with a revision from `first` up to, but excluding, `last`. */
+  /** The objects with lease TTLs whose records go into the merged delta. Their revisions are from `first` up to, but excluding, `last`. */
   leases: LeaseEntry[];
   /** Stored size of the deltas. */
   bytes: number;
 }
 
-/** Objects and windows that recently failed to merge. */
+/** The deltas and time windows for which a merge recently failed. */
 export interface MergeDoubts {
   /** The keys of deltas to ignore. An ignored delta leaves a gap, and the deltas before and after that gap are merged separately. */
   keys: ReadonlySet<string>;
@@ -56,9 +57,10 @@ export function windowName({ timeline, first, last }: Pick<MergeJob, 'timeline' 
 }
 
 /**
- * Chooses the deltas to merge, without side effects. Deltas are merged by time window. No record of earlier merges is needed, because a
- * window with a single delta is already merged. Merging a window always produces the same name and bytes, even from different input
- * objects, so several processes may merge concurrently. The longest windows come first, so that old unmerged deltas are read only once.
+ * Chooses the deltas to merge, without side effects. The deltas of one time window are merged into one delta. No record of earlier merges
+ * is needed, because a window with a single delta is already merged. Merging a window always produces the same name and bytes, even from
+ * different input objects, so several processes may merge concurrently. The longest windows are planned first. Otherwise old deltas would
+ * be read and merged again for each window length.
  */
 export function planMerges(
   inventory: Inventory,
@@ -115,8 +117,8 @@ function planRun(
 }
 
 /**
- * Finds the deltas near a range of revisions. The ranges must be requested in ascending order, so that the deltas need not all be scanned
- * for each range.
+ * Finds the deltas near a range of revisions. Callers must request the ranges in ascending order, which lets this class avoid scanning all
+ * deltas for each range.
  */
 class NearbyDeltas {
   readonly #byFirst: readonly DeltaEntry[];

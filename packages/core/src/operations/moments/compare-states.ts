@@ -22,13 +22,13 @@ export interface Comparison {
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
   moments?: { before: Moment; after: Moment };
   /**
-   * The pairs of states that were compared to find changes from before a restore of the cluster. They are indexed by the number of the
-   * earlier timeline.
+   * If the cluster was restored between the two states, additional pairs of states are compared to find the changes from before each
+   * restore. This map holds those pairs. Its keys are the numbers of the histories (timelines) that the restores ended.
    */
   earlierMoments?: ReadonlyMap<number, Comparison['moments']>;
 }
 
-/** The two open states between which a change was found. */
+/** Returns the two states of the cluster that were compared to find this change. */
 export function momentsOf({ moments, earlierMoments }: Comparison, { timeline }: KeyChange): Comparison['moments'] {
   return timeline === undefined ? moments : earlierMoments?.get(timeline);
 }
@@ -36,7 +36,7 @@ export function momentsOf({ moments, earlierMoments }: Comparison, { timeline }:
 export interface CompareStatesOptions {
   store: ObjectStore;
   inventory: Inventory;
-  /** The plan of the earlier state. It is undefined for a state outside the repository, such as the running cluster. */
+  /** The restore plan for the earlier state. It is undefined for a state outside the repository, such as the running cluster. */
   before: RestorePlan | undefined;
   after: RestorePlan | undefined;
   /** Opens one of the two states. The caller closes it after reading the changes. */
@@ -50,8 +50,8 @@ export interface CompareStatesOptions {
 }
 
 /**
- * Compares two states of a cluster. For two revisions of one timeline, the deltas in between contain all changes. Otherwise both states are
- * opened and compared key by key.
+ * Compares two states of a cluster. If both are revisions of the same history (timeline), the deltas between them contain all changes.
+ * Otherwise both states are opened and compared key by key.
  */
 export async function compareStates(options: CompareStatesOptions): Promise<Comparison> {
   const { before, after, selection, open } = options;

@@ -31,8 +31,8 @@ interface Versions {
 }
 
 /**
- * Reads the old versions of keys that were compacted away when a backup was restored into the cache. They come from the full snapshot and
- * its deltas on demand, so they take no space in the cache.
+ * Reads old versions of keys on demand from a full snapshot and its deltas. Past states are normally read from a restored database in the
+ * cache, but that database is compacted and no longer has these versions. Reading them on demand keeps the cache small.
  */
 export class DroppedVersions {
   readonly #source: VersionSource;

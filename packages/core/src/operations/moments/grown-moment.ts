@@ -6,15 +6,15 @@ import type { KeyRange, KeyRows, KeyVersion, MomentFacts, MomentKey, StoredMomen
 import { sideBySide } from './side-by-side.ts';
 
 export interface GrownSpan {
-  /** The newest revision of the cached restore. */
+  /** The newest revision in the restored database that is kept in the cache. */
   baseNewest: Revision;
-  /** The newest revision of the rows that were captured after the cached restore. */
+  /** The newest revision of the changes that were captured after the end of the cached database. */
   newest: Revision;
 }
 
 /**
- * A view of the key space that combines a cached restore with the changes captured after it. With this view, a few new deltas do not
- * require a new restore.
+ * A view of the key space that combines a cached, restored database with the changes that were captured later. With this view, the backup
+ * need not be restored again whenever a few new deltas arrive.
  */
 export class GrownMoment implements StoredMoment {
   readonly facts: MomentFacts;
@@ -22,7 +22,10 @@ export class GrownMoment implements StoredMoment {
   readonly #later: LaterRows;
   readonly #span: GrownSpan;
 
-  /** `base` is a view of the cached restore. It must be at the revision in `facts`, or at its own newest revision if that is lower. */
+  /**
+   * `base` is a view of the cached database. It must show the revision given in `facts`, or the database's newest revision if that is
+   * lower.
+   */
   constructor(base: StoredMoment, later: LaterRows, { span, facts }: { span: GrownSpan; facts: MomentFacts }) {
     this.#base = base;
     this.#later = later;
@@ -96,7 +99,10 @@ export class GrownMoment implements StoredMoment {
     await this.#base[Symbol.asyncDispose]();
   }
 
-  /** Returns the key's last row at or below the revision, or undefined if the key has not changed since the cached restore. */
+  /**
+   * Returns the key's version as of this view's revision. Returns undefined if the key has not changed since the end of the cached
+   * database.
+   */
   #currentOf(found: LaterKey | undefined): LaterRow | undefined {
     return found?.rows.find(({ revision }) => revision <= this.facts.revision);
   }

@@ -3,16 +3,16 @@ import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import { DeltaCoverage, lowestRevision } from '../../repository/planning/coverage.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 
-/** An object to read for the rows with `after` < revision <= `to`. */
+/** A full snapshot or delta from which the changes with `after` < revision <= `to` are read. */
 export type HistoryStep = { after: Revision; to: Revision } & (
   | { kind: 'full'; entry: FullEntry }
   | { kind: 'delta'; entry: DeltaEntry }
 );
 
 /**
- * Plans which objects to read for the history of keys between two revisions, oldest first. Deltas are used wherever they have the
- * revisions, and full snapshots for the remaining revisions. A full snapshot has every row above its compact revision. Below that, it has
- * only the last row of each key that existed at the compact revision.
+ * Plans which backups to read for the history of keys between two revisions, oldest first. Deltas are used wherever they have the
+ * revisions, and full snapshots for the remaining revisions. A full snapshot has every change above its compact revision. From before that
+ * revision, it has only the latest version of each key that still existed.
  */
 export function planHistory(
   { fulls, deltas }: Pick<TimelineInventory, 'fulls' | 'deltas'>,

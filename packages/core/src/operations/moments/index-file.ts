@@ -19,11 +19,14 @@ import {
 } from './index-format.ts';
 
 /**
- * The file is read and cached in blocks (windows) of this size. The blocks are small because the rows of one key are scattered over the
- * file.
+ * The index file is read and cached in blocks (windows) of this size. The blocks are small because the entries for one key's versions are
+ * scattered over the file.
  */
 const WINDOW_BYTES = 8 * 1024;
-/** Windows overlap by this much, so that a record that begins at the end of a window fits into it completely. */
+/**
+ * The cached blocks (windows) overlap by this many bytes, so that a record that begins near the end of a block is still completely inside
+ * it.
+ */
 const OVERLAP_BYTES = 64;
 const WINDOWS_MAX = 512;
 
@@ -36,7 +39,7 @@ interface Window {
 /** A key that was read from the index. Its bytes are a copy, so they stay valid after further reads. */
 export interface IndexedKey {
   key: Buffer;
-  /** Number of rows of the key, including tombstones, and their size. */
+  /** The number of versions of the key, including tombstones, and their total size. */
   rows: number;
   rowBytes: number;
   newest: IndexedRow;
@@ -129,7 +132,7 @@ export class IndexFile implements Disposable {
     };
   }
 
-  /** Returns the previous row of the same key. */
+  /** Returns the previous version (row) of the same key. */
   before({ number }: IndexedRow): IndexedRow | undefined {
     const own = HEADER_BYTES + (number - 1) * ROW_BYTES;
     const previous = this.#window(own).view.getUint32((own % WINDOW_BYTES) + 20, true);

@@ -21,7 +21,9 @@ export const ROW_BYTES = 24;
 export const KEY_BYTES = 48;
 export const KEY_WORDS = KEY_BYTES / 4;
 
-/** The offsets of the fields in a key record. They count doubles for the f64 fields, and 32-bit words for the other fields. */
+/**
+ * The offsets of the fields in the index's record for one key. An f64 field's offset is in units of 8 bytes, and all others in units of 4.
+ */
 export const KEY_ROW_BYTES = 1;
 export const KEY_MAIN = 2;
 export const KEY_LENGTH = 6;
@@ -31,9 +33,9 @@ export const KEY_SIZE = 9;
 export const KEY_PAGE = 10;
 export const KEY_NEWEST = 11;
 
-/** A row of the bucket `key`, as stored in the index. */
+/** The index's record for one key version, which is one entry (row) of etcd's `key` bucket. */
 export interface IndexedRow {
-  /** Position in the bucket, from 1. */
+  /** The position of this key version in etcd's `key` bucket, counted from 1. */
   number: number;
   main: number;
   sub: number;

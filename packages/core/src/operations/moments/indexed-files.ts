@@ -5,7 +5,9 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { buildIndex, type BuildIndexOptions } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
-/** The file names in a cache entry, which consists of a restored database and an index of its rows by user key. */
+/**
+ * The names of the two files in a cache entry: a restored database, and an index that maps each etcd key to its versions in that database.
+ */
 export const DATABASE_NAME = 'db';
 const INDEX_NAME = 'keys';
 
@@ -19,7 +21,9 @@ export interface IndexedFiles extends Disposable {
 export interface DatabaseFiles {
   /** The path of the database file. By default, it is the file in the directory of the cache entry. */
   database?: string;
-  /** Set if the database file is an overlay that holds only changed pages. All other pages are read from this file. */
+  /**
+   * Set if the database file is an overlay that holds only changed pages. All other pages are read from the base file that `lower` names.
+   */
   lower?: LowerFile | undefined;
 }
 

@@ -26,8 +26,8 @@ import type { KeyRange } from './moment.ts';
 import type { KeySelection } from './selected-moment.ts';
 
 /**
- * The memory for prefetching deltas. It is larger than in a restore, because a key history reads the deltas of many days and builds no
- * database.
+ * The memory limit for prefetching deltas. It is higher than in a restore, because listing a key's history reads the deltas of many days,
+ * and needs no memory for building a database.
  */
 const DELTA_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -51,7 +51,7 @@ export interface HistoryEntry {
 }
 
 export interface StoredHistoryEntry extends HistoryEntry {
-  /** Position of the row in its revision. */
+  /** The sub-revision, which is the position of this change within its revision. */
   sub: number;
 }
 
@@ -69,9 +69,9 @@ export interface KeyHistoryOptions {
 }
 
 /**
- * Yields every change to the keys in a range, oldest first, as far back as the repository reaches. It reads deltas, and full snapshots only
- * for revisions that no delta has. Nothing is restored. The source is a timeline, or a lineage: a timeline together with the earlier
- * timelines from which the cluster was restored.
+ * Yields every change to the keys in a range, oldest first, as far back as the backups go. It reads the deltas, and reads full snapshots
+ * only for revisions that no delta has. Nothing is restored. The changes come either from one history of the cluster (a timeline), or from
+ * a `Lineage`. A lineage also includes the earlier timelines from which the cluster was restored.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function* keyHistory(

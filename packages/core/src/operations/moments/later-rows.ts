@@ -7,34 +7,34 @@ import type { KeyRange, KeyVersion } from './moment.ts';
 import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
 
 /**
- * The memory limit for the rows. If they need more, the caller restores the revision from scratch instead of combining the rows with a
- * cached restore.
+ * The memory limit for the changes that were captured after a cached database was restored. If these changes need more memory, the caller
+ * runs a new restore instead of combining them with the cached database.
  */
 const ROW_BYTES_MAX = 48 * 1024 * 1024;
-/** Memory overhead of the objects for each row. */
+/** The memory that the JavaScript objects for one change take, in addition to its data. */
 const ROW_OVERHEAD_BYTES = 300;
 
 /**
- * The offset of the lower 32 bits of the sub-revision in a row key, after the main revision and a separator. The upper 32 bits are always
- * zero.
+ * The offset of the lower 32 bits of the sub-revision in a key of etcd's `key` bucket. Such a key consists of the main revision, a
+ * separator and the sub-revision. The upper 32 bits of the sub-revision are always zero.
  */
 const SUB_OFFSET = 13;
 
 export interface LaterRow extends KeyVersion {
-  /** Size of the row in a database, and of its stored KeyValue. */
+  /** The size of this key version's whole entry in a database, and the size of its stored KeyValue alone. */
   rowBytes: number;
   storedBytes: number;
 }
 
-/** A key that was written after the cached restore, with its rows, newest first. */
+/** A key that changed after the last revision of the cached database, with its new versions (rows), newest first. */
 export interface LaterKey {
   key: Buffer;
   rows: LaterRow[];
 }
 
 /**
- * The rows of the deltas that follow a cached restore, held in memory by key. `GrownMoment` combines them with the cached restore to show a
- * newer revision.
+ * The key changes (rows) that were captured after the last revision of a cached, restored database. They are read from deltas, and held in
+ * memory by key. `GrownMoment` combines them with the cached database to show a newer revision.
  */
 export class LaterRows {
   /** TTL that each lease was granted with, in seconds. */
@@ -44,7 +44,7 @@ export class LaterRows {
   #bytes = 0;
 
   /**
-   * Returns undefined when the rows need too much memory.
+   * Reads the changes in a range of deltas into memory. Returns undefined if they need too much memory.
    * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
    */
   static async read(span: DeltaSpan): Promise<LaterRows | undefined> {
@@ -63,7 +63,8 @@ export class LaterRows {
       },
     });
     if (!isWhole) return undefined;
-    // The rows were appended oldest first and are reversed once, because prepending each would take seconds for a key with 100,000 rows.
+    // Each key's versions were appended oldest first, and are reversed here. Prepending them one by one would take seconds for a key with
+    // 100,000 versions.
     for (const { rows } of later.#byName.values()) rows.reverse();
     return later;
   }

@@ -40,7 +40,7 @@ export interface CachedFacts {
 }
 
 export interface CachedLower extends Pick<LowerFile, 'path' | 'bytes'> {
-  /** The version identifier (`originOf`) that the file had when the cache entry was created. */
+  /** The identifier that `originOf` returned for the file when the cache entry was created. It changes whenever the file is written. */
   origin: string;
   /** The checksums from the full snapshot's manifest, or null if it has none. Earlier versions did not store this field. */
   plainCrc32?: RunChecksums | null;
@@ -103,13 +103,13 @@ export class MomentCache {
       await rename(folder, path);
     } catch (cause) {
       const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-      // Another process finished first: its folder has the same content.
+      // Another process has already added this cache entry, with the same content.
       if (code === 'ENOTEMPTY' || code === 'EEXIST') return;
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot move ${folder} to ${path}`, facts: { path }, cause });
     }
     await this.tidy(path);
-    // Leave free disk space for etcd and the daemon: twice the amount that is normally reserved. The extra margin is needed because the
-    // cache stays on disk after this command exits, when no process can shrink it on demand.
+    // Delete cache entries until the free disk space is twice the amount that is normally reserved for etcd and the daemon. The extra
+    // margin is needed because the cache stays on disk after this command exits. No process is then running that could shrink it.
     await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 

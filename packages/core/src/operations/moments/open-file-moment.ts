@@ -37,7 +37,8 @@ export async function openFileMoment(path: string, options: OpenFileMomentOption
   await mkdir(folder, { mode: 0o700 });
   const files = await makeIndexed(folder, { database: path }, options);
   const { revision, compactRevision } = revisions;
-  // The file belongs to no repository, so `timeline` and `full` get placeholder values. The cache entry is found by `origin` alone.
+  // The file belongs to no repository, so the fields `timeline` and `full` get placeholder values. The cache entry is looked up only by the
+  // field `origin`, which identifies the file.
   const cached: CachedFacts = {
     origin,
     timeline: 0,

@@ -13,9 +13,12 @@ import { fileOfFull } from '../restore/rows-of-full.ts';
 import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 
 export interface LineageOptions extends TraceOptions {
-  /** The timeline to follow. The default is the newest timeline that has backups. */
+  /** The number of the backup history (timeline) to start from. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /** The history is followed back only through restores of the cluster that happened since this time. */
+  /**
+   * Limits how far back the history is followed. If the cluster was restored before this time, the history from before that restore is
+   * omitted.
+   */
   sinceMs?: number | undefined;
 }
 
@@ -28,9 +31,10 @@ const TRACED_MAX = 256;
 const traced = new Map<string, Origin | undefined>();
 
 /**
- * Returns the history of a timeline, including the earlier timelines from which the cluster was restored. The manifest of a full snapshot
- * normally records the origin of a restore (the state that was restored). Manifests that were written before etcd-ops 0.4, or without the
- * decryption key, do not record it. The origin is then found by reading the first full snapshot after that restore.
+ * Returns the history of a cluster across restores: one backup history (timeline), plus the earlier timelines from which the cluster was
+ * restored. This requires the origin of each restore, which is the state that was restored. The manifest of a full snapshot normally
+ * records the origin. It does not if it was written before etcd-ops 0.4, or without the decryption key. The origin is then found by reading
+ * the first full snapshot after that restore.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(
@@ -59,7 +63,9 @@ export async function openLineage(
   return lineageOf(inventory, wanted);
 }
 
-/** Finds the restores whose origin is not known exactly, and returns the first full snapshot after each of them. */
+/**
+ * Finds the restores of the cluster for which the restored revision is not known exactly. Returns the first full snapshot after each one.
+ */
 function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
   const [first] = timeline.fulls;
   if (first === undefined || timeline.traced !== undefined) return [];
@@ -92,7 +98,8 @@ async function traceFull(
     traced.set(id, origin);
     return origin;
   } catch (error) {
-    // The error is ignored, because the current timeline can still be read without the earlier ones.
+    // Ignore the error. The history since the last restore can still be read, even if it cannot be linked to the history before that
+    // restore.
     if (isEtcdOpsError(error) && UNREADABLE_EXIT_CODES.includes(error.exitCode)) return undefined;
     throw error;
   }

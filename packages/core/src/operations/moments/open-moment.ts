@@ -52,9 +52,12 @@ export interface PlannedMoment {
   plan: RestorePlan;
   /** A string that identifies the store and the repository. The cache entries of the repository are looked up by it. */
   origin: string;
-  /** Returns whether a cache entry with the same origin, timeline and revision can be used instead of running the restore. */
+  /**
+   * Returns whether a cache entry can be used instead of running the restore. The entry already matches the plan's repository, timeline and
+   * revision.
+   */
   isCurrent(entry: CachedFacts): boolean;
-  /** Reads the rows between an older cache entry and the plan's revision. Returns undefined if that is impossible or too expensive. */
+  /** Reads the changes between an older cache entry and the plan's revision. Returns undefined if that is impossible or too expensive. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
   /** The store from which old key versions are read if the restore compacted them away. It must stay readable while the state is open. */
   source?: VersionSource | undefined;
@@ -78,8 +81,8 @@ const PEER_URL = 'http://localhost:2380';
 
 /**
  * Opens the backed-up keys at one point in time for reading. The state is restored into the cache and indexed by key, so that it opens
- * immediately the next time. It includes the history that the cluster had, and every revision in that history can be read. The data of an
- * encrypted repository never stays on a disk: it is cached only if the cache is in memory.
+ * immediately the next time. It includes the older revisions that the cluster had not yet compacted, and each of them can be read. Data
+ * from an encrypted repository is cached only if the cache is in memory, so that it never stays on a disk unencrypted.
  * @throws EtcdOpsError as `restoreAround`, and DISK_FAILED, CONFIG_INVALID for the cache.
  */
 export async function openMoment(options: OpenMomentOptions): Promise<StoredMoment> {
@@ -88,7 +91,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   checkPlaces([options.cache.directory], { store, plan });
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
-  // The plan has resolved any time to a revision, which is used from here on.
+  // If the caller asked for a time, the restore plan has resolved it to a revision. Use that revision from here on.
   const settled: RestoreTarget = restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
   const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
     // Do not use deltas that failed a verification, unless the restore plan uses them too. A plan uses such a delta only if no other backup
@@ -167,7 +170,7 @@ function openEntry(entry: CacheEntry): IndexedFiles | undefined {
     const runs = plainCrc32 === null ? undefined : new CachedRuns(plainCrc32, entry);
     return openIndexed(path, { lower: { path: lower.path, bytes, runs } });
   } catch {
-    // The full snapshot was deleted, so the state must be restored from another one.
+    // The full snapshot that the cache entry depends on was deleted, so the state must be restored from another snapshot.
     return undefined;
   }
 }
@@ -219,8 +222,8 @@ async function restoreMoment(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
     token: MEMBER,
-    // No quota applies, because no etcd starts from this database. The amount of history is limited only by the size that the cluster's own
-    // database had.
+    // No quota applies, because no etcd starts from this database. The restore keeps as much revision history as fits into the size of the
+    // cluster's original database.
     quotaBackendBytes: Infinity,
     isDurable: false,
     signal,

@@ -20,14 +20,18 @@ export interface DeltaSpan {
 }
 
 export interface DeltaVisitor {
-  /** Receives the rows [first, end) of a block, whose memory is reused afterwards. It returns false to stop reading. */
+  /**
+   * Receives the key changes (rows) with the indexes [first, end) in a block. The block's memory is reused after the call. Return false to
+   * stop reading.
+   */
   rows: (block: RowBlock, first: number, end: number) => boolean;
-  /** Called after the rows of each delta. */
+  /** Called for each delta after its key changes have been passed to `rows`. */
   rest?: (delta: DeltaReader) => Promise<void>;
 }
 
 /**
- * Reads each row after `from` up to `to` once, in order, from the deltas alone. Returns false if the visitor stopped early.
+ * Reads the key changes (rows) in the revisions after `span.from` up to `span.to`, using only deltas. Each change is passed to the visitor
+ * once, in order. Returns false if the visitor stopped early.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function readDeltaRows(span: DeltaSpan, { rows, rest }: DeltaVisitor): Promise<boolean> {

@@ -19,11 +19,14 @@ export interface ScanJob {
 interface Thread {
   worker: Worker;
   messages: AsyncIterable<[ScannedRows | null]>;
-  /** The full snapshot that the thread began to scan before the restore was finished. */
+  /** The full snapshot that the worker thread began to scan while the database was still being restored from it. */
   full: LowerFile | undefined;
 }
 
-/** Scans the rows of a database for `buildIndex`. A large file is read and checked on a worker thread while the caller uses the rows. */
+/**
+ * Scans all key versions (rows) of a database for `buildIndex`. A large file is read and checked on a worker thread, while the caller
+ * processes the results.
+ */
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
   readonly #workers: Worker[] = [];
@@ -35,8 +38,8 @@ export class ScanBeside implements AsyncDisposable {
   }
 
   /**
-   * Starts scanning a full snapshot while the database is still being restored from it. The restore must keep every row of the snapshot, so
-   * that its pages do not move.
+   * Starts scanning a full snapshot while a database is still being restored from it. The scan records page numbers, so the restore must
+   * leave every key version of the snapshot on its original page.
    */
   beginWith(full: LowerFile): void {
     void this.#early?.worker.terminate();
@@ -44,7 +47,7 @@ export class ScanBeside implements AsyncDisposable {
   }
 
   /**
-   * Yields the rows in batches. A batch is valid until the next one is requested.
+   * Yields the database's key versions (rows) in batches. A batch is valid until the next one is requested.
    * @param lower The underlying full snapshot, if `file` was opened as an overlay.
    * @throws as `RowScanner`.
    */

@@ -16,40 +16,42 @@ const MAIN_LOW = 1;
 export const SCANNED_SUB = 2;
 export const SCANNED_SIZE = 3;
 export const SCANNED_PAGE = 4;
-/** The offset of the packed user key, which is the last field of a row. */
+/** The offset of the etcd key in the record for a scanned key version. The key is the last field, in the format of `packKey`. */
 export const SCANNED_KEY = 5;
 
 /** A batch ends when it reaches either of these limits. */
 const BATCH_WORDS = 64 * 1024;
 const PAGE_BYTES_MAX = 8 * 1024 * 1024;
-/** Extra space at the end of a batch, enough for one more row with a key of typical length. */
+/** Extra space at the end of a batch, enough for one more record with a key of typical length. */
 const SPARE_WORDS = 256;
 /**
- * The offset of the lower 32 bits of the sub-revision in a row key, after the main revision and a separator. The upper 32 bits are always
- * zero.
+ * The offset of the lower 32 bits of the sub-revision in a key of etcd's `key` bucket. Such a key consists of the main revision, a
+ * separator and the sub-revision. The upper 32 bits of the sub-revision are always zero.
  */
 const SUB_OFFSET = 13;
 const WORD = 2 ** 32;
 
-/** A batch of consecutive rows with the fields that the key index needs, in memory that can be transferred to another thread. */
+/**
+ * A batch of consecutive key versions (rows), with the fields that the key index needs. Its memory can be transferred to another thread.
+ */
 export interface ScannedRows {
-  /** The rows, stored consecutively up to `end`. */
+  /** One record for each key version. The records are stored back to back, up to the offset `end`. */
   words: Int32Array<ArrayBuffer>;
   end: number;
   /** The size of the bbolt pages that were read for this batch. */
   pageBytes: number;
-  /** The row key at which the scan continues after this batch; undefined before the first row. */
+  /** The bbolt key at which the scan continues after this batch. It is undefined if nothing has been scanned yet. */
   nextKey: Uint8Array | undefined;
 }
 
-/** The main revision of the row at `at`. */
+/** Returns the main revision from the record that begins at the offset `at` in a batch. */
 export function scannedMain(words: Int32Array, at: number): number {
   return words[at + MAIN_HIGH]! * WORD + (words[at + MAIN_LOW]! >>> 0);
 }
 
 /**
- * Reads the rows of a database in order, and packs them into batches for the key index. A scan can start in one file and continue in
- * another, if the second file begins with the same rows.
+ * Reads the key versions (rows) of a database in revision order, and packs them into batches for the key index. A scan can start in one
+ * file and continue in another, if the second file begins with the same key versions.
  */
 export class RowScanner {
   /** The buffer of a finished batch, to be reused for the next one. */
@@ -58,7 +60,7 @@ export class RowScanner {
   readonly #userKey = new UserKey();
   #words = new Int32Array(BATCH_WORDS + SPARE_WORDS);
   #end = 0;
-  /** Where the last row of the batch begins. */
+  /** The offset at which the last record in the current batch begins. */
   #last = 0;
   #pageBytes = 0;
 
@@ -95,7 +97,7 @@ export class RowScanner {
     // This call throws if the entry's key is not a valid revision.
     rowMain(leaf, entry);
     const valueBytes = leaf.valueLength(entry);
-    // Rows written by --bump-revision belong to no key.
+    // Skip the placeholder entries that `--bump-revision` writes, which belong to no etcd key.
     if (valueBytes === 0) return;
     const { view } = leaf;
     const offset = leaf.keyOffset(entry);

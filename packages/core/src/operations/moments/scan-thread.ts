@@ -12,8 +12,9 @@ const CACHE_BYTES = 256 * 1024;
 const AHEAD_MAX = 32;
 
 /**
- * Runs the worker thread that scans MVCC rows for the key index (see `ScanBeside`). If `full` is given, it starts on that snapshot while
- * the database is still being restored from it. It then sends the remaining rows of the database, and finally null.
+ * Runs the worker thread that scans a database's key versions for the key index (see `ScanBeside`). If `full` is given, the thread first
+ * scans that snapshot, while the database is still being restored from it. It then scans the rest of the restored database. It sends the
+ * results to the parent thread, followed by null.
  *
  * The first message from the parent names the database. Later messages return the buffers of used batches.
  */
@@ -27,8 +28,8 @@ async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof pare
     const { path, lower } = job;
     const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
     using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
-    // Do not scan the full snapshot early if its bucket is stored inline, without a page of its own. The rows of such a small bucket move
-    // to a new page when the restore appends more rows.
+    // Do not scan the full snapshot in advance if its `key` bucket is so small that bbolt stores it inline, without a page of its own. The
+    // bucket's entries would move to a new page when the restore appends to it.
     if (job === full && file.bucket(ROW_BUCKET)?.rootPage === 0) return;
     for (const rows of scanner.batches(file)) {
       port.postMessage(rows, [rows.words.buffer]);

@@ -9,14 +9,14 @@ import type { UserKeys } from './user-keys.ts';
 const WORD_BYTES = 4;
 /** Up to this number of keys, insertion sort is faster. */
 const INSERTION_SORT_MAX = 12;
-/** Position of the upper half of a 64-bit number in its two 32-bit words: depends on the byte order of the processor. */
+/** The index of the 32-bit word that holds the upper half of a 64-bit number. It depends on the processor's byte order. */
 const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
 const STEP_KEYS = 100_000;
 
 /**
- * A group of keys, at the positions [start, end) of the array `order`. Their first `shared` bytes are equal, if shorter keys are padded
- * with zeros.
+ * A group of keys, at the positions [start, end) of the array `order`. The keys have the same first `shared` bytes. A key that is shorter
+ * than that is treated as padded with zeros.
  */
 interface Group {
   start: number;
@@ -103,7 +103,7 @@ function* sortInSteps(keys: UserKeys): Generator<void, Uint32Array, void> {
   return order;
 }
 
-/** Returns the end of the entries that have the same word as the first one. */
+/** Returns the end of the range of entries that have the same four key bytes as the entry at `first`. */
 function endOfEqual(halves: Uint32Array, first: number, end: number): number {
   const word = halves[first * 2 + UPPER];
   let index = first + 1;

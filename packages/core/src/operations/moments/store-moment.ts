@@ -30,8 +30,8 @@ export function revisionMissing(
 }
 
 /**
- * A read-only view of an etcd database file (an MVCC store) at one revision. It finds a key's rows in a separate index file, and reads
- * values from the database on demand. `StoredMoment` is the interface for any such view that can also report space usage.
+ * A read-only view of an etcd database file (an MVCC store) at one revision. It looks up a key's versions in a separate index file, and
+ * reads values from the database on demand. It implements `StoredMoment`, the interface for views that can also report space usage.
  */
 export class StoreMoment implements StoredMoment {
   readonly facts: MomentFacts;
@@ -118,7 +118,7 @@ export class StoreMoment implements StoredMoment {
     }
   }
 
-  /** Yields every key that has a row in the file. */
+  /** Yields every key in the range that has at least one version (row) in the database file, including deleted keys. */
   async *#indexed(range: KeyRange): AsyncGenerator<IndexedKey, void, undefined> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {
@@ -146,7 +146,7 @@ export class StoreMoment implements StoredMoment {
     return row === undefined || row.tombstone ? undefined : row;
   }
 
-  /** The last row of a key at or below the revision; it may be a tombstone. */
+  /** Returns the key's newest version at or below this view's revision. That version may be a tombstone. */
   #newestOf(key: Uint8Array): IndexedRow | undefined {
     const { index } = this.#store;
     const position = index.lowerBound(key);
@@ -164,7 +164,7 @@ export class StoreMoment implements StoredMoment {
   #read({ main, sub, tombstone, page }: IndexedRow): KeyValue {
     const { file } = this.#store;
     const key = encodeRevisionKey(main, sub, tombstone);
-    // bbolt stores a bucket with few rows inline in its parent's page.
+    // bbolt stores a very small bucket inline in its parent's page, so such a bucket has no leaf page to read directly.
     const value = this.#rootPage === 0 ? file.bucket(ROW_BUCKET)?.get(key) : this.#page.valueOf(page, key);
     if (value !== undefined) return scanKeyValue(value);
     throw new EtcdOpsError('BOLT_DAMAGED', {

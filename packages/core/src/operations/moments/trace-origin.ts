@@ -20,8 +20,8 @@ import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEn
  */
 const SOURCES_MAX = 3;
 /**
- * The number of revisions to search in each successive attempt to find a row that both the snapshot and the backups contain. The search
- * goes backwards from the newest possible revision. Usually the first row that it checks matches.
+ * The search for a key version that both the snapshot and the backups contain goes backwards from the newest possible revision. These are
+ * the numbers of revisions that its successive attempts cover. Usually the very first version that is checked matches.
  */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
@@ -43,8 +43,8 @@ export interface RestoredFile {
 }
 
 /**
- * Returns the revision to which a restore bumped the database. A bump is recognised by the row without a value that it writes. Returns
- * undefined if there was no bump, or if the database was compacted again afterwards.
+ * Returns the revision to which a restore with `--bump-revision` raised the database. Such a restore is recognised by the empty placeholder
+ * entry that it writes. Returns undefined if there was no bump, or if the database was compacted again afterwards.
  */
 export function raisedTo(file: BoltFile): Revision | undefined {
   const { compactRevision } = readStoreRevisions(file);
@@ -54,9 +54,11 @@ export function raisedTo(file: BoltFile): Revision | undefined {
 }
 
 /**
- * Finds the timeline and revision from which a cluster was restored. It compares the rows of the cluster's first snapshot with the backups,
- * so it works whichever tool did the restore. In this file, a row is `shared` if both have it, and a snapshot is `raised` if the restore
- * used `--bump-revision`.
+ * Finds the backup history (timeline) and the revision from which a cluster was restored. It compares the key versions (rows) in the
+ * cluster's first snapshot with the backups, so it works whichever tool did the restore.
+ *
+ * In this file, a row is `shared` if both the snapshot and the backups have it. A snapshot is `raised` if the restore used
+ * `--bump-revision`.
  * @returns undefined if the snapshot begins a timeline and shares no history with the backups.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */
@@ -83,12 +85,13 @@ export async function traceOrigin(
 }
 
 /**
- * Finds the origin (the restored timeline and revision) of a cluster that was restored from a surviving member. It handles the case in
- * which that member had overwritten every key since the last backup. The revision bump has compacted all older rows, so no row can be
- * compared. Instead, the create revision of each key is checked against the backups, if the backups cover that revision.
+ * Finds the origin (the restored timeline and revision) of a cluster that was restored from a surviving member's data. It handles the case
+ * in which that member had overwritten every key since the last backup. The restore's revision bump has compacted all older key versions,
+ * so the snapshot and the backups have no version in common. Instead, each key's create revision is checked against the backups, if the
+ * backups cover that revision.
  *
- * If the bump did not start a new timeline, an origin is always returned. The origin is needed to decide whether the skipped revisions are
- * a gap.
+ * If the restore did not start a new timeline, an origin is always returned. Callers need it to decide whether the revisions that the bump
+ * skipped are a gap in the backups.
  */
 async function traceOverwrittenKeys(
   store: ObjectStore,
@@ -122,24 +125,24 @@ async function traceOverwrittenKeys(
 }
 
 /**
- * Returns the origin for a restore with a revision bump whose data came from elsewhere, such as another repository. The revisions that the
- * bump skipped never existed in this cluster.
+ * Describes a restore that bumped the revision, and whose data did not come from these backups, but for example from another repository.
+ * The revisions that the bump skipped never existed in this cluster.
  */
 function foreignBump(timeline: number, startsAt: Revision): Origin {
   return { timeline, revision: 0, startsAt };
 }
 
 /**
- * Returns the origin of a restore that bumped the revision and stayed in the same timeline, when the backups of that timeline cannot be
- * read. Revisions in the snapshot that are newer than the backups then count as a gap.
+ * Describes a restore that bumped the revision without starting a new backup history (timeline). This is the fallback for when the backups
+ * cannot be read to find the restored revision. Any revisions in the snapshot that are newer than the backups then count as a gap.
  */
 export function untracedBump({ file, timeline }: RestoredFile, startsAt: Revision): Origin {
   return { timeline, revision: lastRowUpTo(file, startsAt), startsAt, isLowerBound: true };
 }
 
 /**
- * Returns the origin of a restore that did not start a new timeline. The timeline and revision that were restored go into the nested field
- * `source`. If the top-level fields named an earlier timeline, readers would conclude that the current timeline branched from it.
+ * Describes a restore that did not start a new backup history (timeline). The timeline and revision that were restored go into the nested
+ * field `source`. If they went into the top-level fields, readers would wrongly conclude that the current timeline began with this restore.
  */
 function asRaise(
   { timeline, revision, startsAt, isLowerBound }: Origin,
@@ -151,12 +154,13 @@ function asRaise(
 }
 
 /**
- * Works like `traceOrigin`, for backups that cannot be decrypted on this host. Only the digest of each object's last revision is known, so
- * the result is usually a lower bound.
+ * Works like `traceOrigin`, for backups that cannot be decrypted on this host. Without the key, only the digest of each backup's last
+ * revision is known. The revision in the result is therefore usually only a lower bound.
  *
- * A bump compacts the database, and the last revision of an object usually changed a key that has been overwritten since. No digest can be
- * compared then. The snapshot then counts as restored from these backups if they cover the revision of its last row, and if it was bumped
- * to a revision above their end. Readers that have the decryption key determine the origin again.
+ * Often no digest can be compared at all. A revision bump compacts the database, which removes every key version that has since been
+ * overwritten, usually including those of each backup's last revision. In that case, the snapshot counts as restored from these backups if
+ * two conditions hold: the backups cover the snapshot's last change before the bump, and the bump went beyond the end of the backups. A
+ * process that has the decryption key repeats the search later.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for a damaged delta.
  */
 export async function originByDigests(
@@ -174,8 +178,8 @@ export async function originByDigests(
     if (source.timeline.timeline === restored.timeline) own = match;
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
-    // Unless there is clear evidence of another source, assume that the cluster was restored from the snapshot's own timeline. With this
-    // assumption, revisions that were never captured are still reported as a gap.
+    // Unless there is clear evidence of another source, assume that the cluster was restored from the backup history (timeline) to which
+    // the snapshot belongs. With this assumption, revisions that were never captured are still reported as a gap.
     else if (
       match.shared === lastRow ||
       (match.shared ?? 0) > own.end ||
@@ -185,22 +189,25 @@ export async function originByDigests(
     }
   }
   if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
-  // Assume that the cluster was restored from the snapshot's own timeline. The watcher service made the same assumption when it saw a
-  // bumped revision with an unchanged cluster ID.
+  // Assume that the cluster was restored from the backup history (timeline) to which the snapshot belongs. The watcher service made the
+  // same assumption when it saw a bumped revision with an unchanged cluster ID.
   return own?.origin;
 }
 
 interface DigestMatch {
-  /** Whether the snapshot may have been restored from this source. If so, `origin` is its origin. */
+  /** Whether the snapshot's cluster may have been restored from the compared backups. If so, `origin` says from which revision. */
   fits: boolean;
-  /** Whether the file is known to share no history with this source. */
+  /** Whether the snapshot is known to share no history with the compared backups. */
   isForeign: boolean;
   origin: Origin;
-  /** The newest revision of the source. */
+  /** The newest revision in the compared backups. */
   end: Revision;
-  /** The newest revision whose digest is the same in the snapshot and in this source. */
+  /** The newest revision whose digest is the same in the snapshot and in the compared backups. */
   shared: Revision | undefined;
-  /** The last revision that the source timeline inherited from earlier timelines through a restore. */
+  /**
+   * If the compared backup history (timeline) itself began with a restore, this is the last revision that it took over from earlier
+   * histories.
+   */
   inheritedTo: Revision;
 }
 
@@ -221,7 +228,7 @@ async function compareDigests(
     })),
     ...deltas.map((delta) => ({
       revision: delta.last,
-      // The row count is unknown, because an encrypted delta does not reveal it.
+      // The number of changes in the delta's last revision is unknown, because an encrypted delta does not reveal it.
       rowCount: Infinity,
       read: async () => (await readDeltaEnd(store, delta, signal)).lastRevisionDigest,
     })),
@@ -236,8 +243,8 @@ async function compareDigests(
     const stored = await read();
     if (stored === null) continue;
     if (digestFits(stored, own.hex())) shared = revision;
-    // Different digests show a different history only if the snapshot has all rows of the revision. A compaction may have removed the last
-    // rows of a transaction, which also changes the digest.
+    // Different digests prove a different history only if the snapshot still has all changes of that revision. A compaction may have
+    // removed the last changes of a transaction, which also changes the digest.
     else isContradicted ||= own.rowCount >= rowCount;
     if (shared !== undefined || ++tries === DIGESTS_MAX) break;
   }
@@ -258,8 +265,8 @@ async function compareDigests(
 }
 
 /**
- * Returns the histories from which a snapshot's cluster may have been restored, newest first. The first is the part of the snapshot's own
- * timeline before the revision bump. The earlier timelines follow.
+ * Returns the backup histories (timelines) from which a snapshot's cluster may have been restored, newest first. The list begins with the
+ * snapshot's own timeline, cut off before the revision bump. The earlier timelines follow.
  */
 function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
   const raised = raisedTo(file) ?? 0;
@@ -274,8 +281,8 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
 }
 
 /**
- * Returns the last revision up to which the snapshot has the same rows as the source timeline. If a bumped snapshot has no rows, the result
- * is the initial revision of an empty etcd.
+ * Returns the last revision up to which the snapshot has the same key versions as the backups in `source`. If the snapshot's revision was
+ * bumped and it has no keys at all, the result is the initial revision of an empty etcd.
  */
 async function lastSharedRow(
   store: ObjectStore,
@@ -306,10 +313,11 @@ async function lastSharedRow(
 }
 
 /**
- * Determines which revision was restored. The search starts at the last row that both the snapshot and the source backups contain. The
- * restored revision may be later, because a compaction has removed the snapshot's tombstones. So a later revision of the source is accepted
- * if all keys that were put since the common row had been deleted by that revision. The search stops at the first change to a key that the
- * snapshot still has.
+ * Determines which revision was restored. The search starts at the last key version that both the snapshot and the backups contain. The
+ * restored revision may be later than that, because a compaction has removed the snapshot's tombstones, so deletions leave no trace in it.
+ *
+ * The search therefore reads on in the backups. It accepts a later revision if every key that was put after the starting point had been
+ * deleted again by that revision. It stops at the first change to a key that the snapshot still has.
  */
 async function originAfter(
   store: ObjectStore,
@@ -335,8 +343,8 @@ async function originAfter(
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
   if (isContradicted) return at(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  // The snapshot has revisions that are newer than the backups. If a row of the backups is missing from the snapshot, one of those newer
-  // revisions may have overwritten its key.
+  // The snapshot has revisions that are newer than the backups. A key version in the backups may therefore be missing from the snapshot
+  // simply because one of those newer revisions overwrote the key.
   if (limit === end && lastRow > end && compactRevision > end) {
     return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
   }
@@ -344,8 +352,8 @@ async function originAfter(
   if (limit < end) return at(limit);
   const chain = chainTo(stretchAt(source, end).timeline, end);
   const count = compactRevision < end ? 0 : (await LiveKeys.of(keyHistory(store, chain, { ...all, to: end }))).count;
-  // Compare the number of keys in the snapshot with the number in the backups. A deletion after the last backup shows only in this count,
-  // because neither the backups nor the compacted snapshot has a row for it.
+  // Compare the number of keys in the snapshot with the number in the backups. This is the only way to notice a deletion after the last
+  // backup, because neither the backups nor the compacted snapshot has its tombstone.
   return kept.count < count
     ? { ...at(raised === undefined ? end : end + 1), isLowerBound: true }
     : { ...at(end), isLossless: true };
@@ -355,7 +363,10 @@ function rowsOf(file: BoltFile): Bucket {
   return file.bucket(ROW_BUCKET)!;
 }
 
-/** Returns the revision of the last row at or below `revision` that belongs to a user key, or 0 if there is no such row. */
+/**
+ * Returns the revision of the last put or delete in the file at or below `revision`, or 0 if there is none. Placeholder entries do not
+ * count.
+ */
 function lastRowUpTo(file: BoltFile, revision: Revision): Revision {
   const cursor = rowsOf(file).cursor();
   let isFound =
@@ -371,7 +382,7 @@ function nextRowAfter(file: BoltFile, revision: Revision): Revision {
   return isFound ? decodeRevisionKey(cursor.key).main : Infinity;
 }
 
-/** Returns the digest of the rows of a revision, or undefined if it is evident that a compaction has removed some of those rows. */
+/** Returns the digest of the puts and deletes in one revision. Returns undefined if a compaction has evidently removed some of them. */
 function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | undefined {
   const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
   let isFound = cursor.seek(encodeRevisionKey(revision));
@@ -391,7 +402,7 @@ function isSameRow(stored: Buffer, { key, put }: StoredHistoryEntry): boolean {
   );
 }
 
-/** The set of keys that exist after a sequence of rows is applied. Each key takes 30 bytes of memory. */
+/** The set of keys that exist after a sequence of puts and deletes. Each key takes 30 bytes of memory. */
 class LiveKeys {
   count = 0;
   readonly #table = new KeyTable();

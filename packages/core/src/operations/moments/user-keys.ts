@@ -5,7 +5,10 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
-/** The position of the key's hash in a record in memory. In the index file, the same field holds the offset of the key's bytes. */
+/**
+ * The position of the key's hash within a key's record in memory. When the record is written to the index file, this field holds the offset
+ * of the key's bytes instead.
+ */
 const HASH = 0;
 const SLOTS_MIN = 2_048;
 const WORDS_MIN = 2 ** 12;
@@ -14,8 +17,8 @@ const RESERVED_WORDS_MAX = 2 ** 26;
 /** The maximum size of the table, because record offsets are signed 32-bit integers. */
 const WORDS_MAX = 2 ** 31;
 /**
- * The memory limit is checked each time another 4 MiB of the table have been filled. Allocated memory counts as used only after it has been
- * written to.
+ * The memory limit is checked each time another 4 MiB of the table have been filled. Checking at allocation would not work, because the
+ * system counts memory as used only after it has been written to.
  */
 const STEP_SHIFT = 20;
 
@@ -105,7 +108,7 @@ export class UserKeys {
     return sum;
   }
 
-  /** Frees the hash table once no more keys are looked up. */
+  /** Frees the hash table's slots, and keeps only the keys' records. Call it when no more keys will be looked up. */
   forgetSlots(): void {
     this.#slots.buffer.transfer(0);
   }
@@ -129,7 +132,7 @@ export class UserKeys {
     return this.bytes.subarray(offset, offset + this.lengthOf(number));
   }
 
-  /** Compares two keys whose first `shared` bytes are known to be equal, or that are shorter than that. */
+  /** Compares two keys, skipping their first `shared` bytes, which are known to be equal. A key may be shorter than `shared`. */
   compare(left: number, right: number, shared: number): number {
     const leftLength = this.lengthOf(left);
     const rightLength = this.lengthOf(right);

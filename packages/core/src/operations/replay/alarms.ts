@@ -12,9 +12,10 @@ const DEACTIVATE = 2;
 /**
  * Tracks etcd's alarms while a raft log is replayed, and which of them etcd enforces.
  *
- * Before 3.6, etcd replaces its request applier when an alarm type is first raised. etcd then enforces only that alarm type, and before
- * 3.5.36 it also stops checking permissions. Clearing the last alarm of a type stops the enforcement of all types. A restart restores every
- * check, but the log does not show restarts. Source: applierV3backend.Alarm in etcdserver/apply.go of release-3.5.
+ * Before 3.6, etcd replaces the component that applies requests when an alarm type is first raised. From then on, etcd enforces only that
+ * alarm type. Releases before 3.5.36 also stop checking permissions. When the last alarm of one type is cleared, etcd stops enforcing
+ * alarms of all types. Restarting etcd turns all checks back on, but the raft log does not show restarts. Source: applierV3backend.Alarm in
+ * etcdserver/apply.go of release-3.5.
  */
 export class Alarms {
   active: { memberId: bigint; alarm: number }[];

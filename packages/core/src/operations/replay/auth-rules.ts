@@ -39,11 +39,11 @@ export class AuthRules {
   }
 
   allows(caller: Caller, right: Right, key: string, rangeEnd = ''): boolean {
-    // If a key range ends before it begins, etcd can only find permissions that cover the range's start key.
+    // If a requested key range ends before it begins, etcd's permission check can match only permissions that cover the range's start key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
-    // Mark the outcome as uncertain. Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not
-    // model.
+    // Mark the outcome as uncertain. Whether etcd accepts a range that ends before it begins depends on the shape of the interval tree in
+    // which etcd keeps permissions. The replay does not model that tree.
     if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
     return true;
   }

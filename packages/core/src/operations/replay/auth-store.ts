@@ -67,7 +67,8 @@ export class AuthStore {
     for (const role of readMessages(file, 'authRoles')) {
       const [name, permissions] = [latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission)];
       store.#roles.set(name, permissions);
-      // The order in the file is not necessarily etcd's order, because an earlier batch of this replay may have written the file.
+      // The order of the permissions in the database file is not necessarily etcd's order. A long raft log is replayed in batches, and an
+      // earlier batch may have written this file.
       if (permissions.length > STABLE_SORT_MAX) store.#unordered.add(name);
     }
     for (const user of readMessages(file, 'authUsers')) {

@@ -8,7 +8,7 @@ export interface Doubts {
    * acknowledged them.
    */
   patchRelease?: number;
-  /** Transactions with a read that fails. They are skipped, because no client received an acknowledgement. */
+  /** Transactions that contain a read operation that fails. The replay skips them, because etcd did not acknowledge them to the client. */
   failedRead?: number;
   /** Requests whose outcome depends on etcd's patch release, or on whether etcd was restarted while an alarm was active. */
   duringAlarm?: number;
@@ -18,13 +18,16 @@ export interface Doubts {
    */
   reversedRange?: number;
   /**
-   * Requests that grant a role the same permission again, when the role has many permissions, including others on the same key. etcd may
-   * have replaced the existing permission, or kept both copies.
+   * Requests that grant a role a permission that it already has. etcd may have replaced the existing permission, or kept both copies. This
+   * is uncertain only if the role has many permissions, several of them on the same key.
    */
   repeatedGrant?: number;
   /** Leases that are used, but whose grant is in neither the log nor the backups. They are assumed to exist. */
   unknownLease?: number;
-  /** Requests whose auth revision is higher than that of the users and roles known to the replay. */
+  /**
+   * Requests whose auth revision is higher than the replay's. This means that users or roles were changed in ways that the replay has not
+   * seen.
+   */
   unknownUsers?: number;
 }
 

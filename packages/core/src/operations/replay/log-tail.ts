@@ -26,8 +26,8 @@ export interface LogTail {
 }
 
 /**
- * Reads the raft entries after `afterIndex`, the last entry that the database has applied. If a later leader overwrote an index, the last
- * version is used.
+ * Reads the raft entries after `afterIndex`, the last entry that the database has applied. If a later leader overwrote the entry at some
+ * index, the most recently written entry for that index is used.
  * @throws EtcdOpsError WAL_DAMAGED, also if the log does not continue from `afterIndex`; LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readLogTail(

@@ -31,11 +31,13 @@ const BYTES_MAX = 16 * 1024 * 1024;
 const ALIGNMENTS_MAX = 64;
 
 /**
- * Compares the newest rows of a database with the raft log entries that the database has applied. The log has checksums and the database
- * has none, so this detects pages that never reached the disk, and a database that belongs to a different log.
+ * Compares the newest changes in a database with the raft log entries that the database has applied. This detects database pages that never
+ * reached the disk, and a database that belongs to a different log. The log can serve as the reference because it has checksums, which the
+ * database does not.
  *
- * Rows and entries are walked backwards together. Any request may have failed in etcd, so every possible pairing of entries with revisions
- * is tracked. A pairing is discarded when a request that cannot have failed does not match the next revision.
+ * The database's revisions and the log's entries are walked backwards together. The log does not show whether a request failed, and a
+ * failed request creates no revision, so every possible pairing of entries with revisions is tracked. A pairing is discarded when a request
+ * that cannot have failed does not match the next revision.
  * @param appliedIndex The last applied entry, for a database that does not record it.
  */
 export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[], appliedIndex?: number): LogMatch {
@@ -102,7 +104,7 @@ function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
   return rules.isRoot(request.caller) && rules.allows(request.caller, 'write', request.key);
 }
 
-/** Whether a request can have written these rows of one revision. */
+/** Returns whether a request could have produced these puts and deletes, which belong to one revision. */
 export function canWrite(request: RaftRequest, rows: readonly Row[]): boolean {
   if (rows.length === 0) return false;
   if (request.kind === 'revoke') return rows.every(({ value }) => value === undefined);

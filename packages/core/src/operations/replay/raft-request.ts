@@ -31,9 +31,9 @@ export interface RangeOp {
 }
 
 export interface Compare {
-  /** 0 equal, 1 greater, 2 less, 3 not equal. */
+  /** The comparison operator: 0 equal, 1 greater, 2 less, 3 not equal. */
   result: number;
-  /** 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease. */
+  /** The field of the key that is compared: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease. */
   target: number;
   key: string;
   rangeEnd: string;

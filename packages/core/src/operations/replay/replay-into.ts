@@ -12,13 +12,13 @@ import { decodeRaftRequest, type RaftRequest } from './raft-request.ts';
 import { applyRequests, type AppliedRequests } from './replay-log.ts';
 import type { RowSink } from './request-applier.ts';
 
-/** The size of a batch of requests. A whole batch is held in memory, and each batch reads all rows of the database once. */
+/** The memory limit for one batch of raft requests. Batches should be large, because the whole database is read once for each batch. */
 const BATCH_BYTES = 128 * 1024 * 1024;
 /** The memory that a decoded request takes in addition to its data. */
 const REQUEST_BYTES = 512;
 
 export interface ReplayOptions {
-  /** Requests to apply before the entries. */
+  /** Requests to apply before the raft log entries. */
   before?: readonly RaftRequest[];
   /** The version of the etcd that wrote the log, as in `replayLog`. */
   etcdVersion?: string;
@@ -47,7 +47,8 @@ export async function replayInto(
   using reader = new EntryReader();
   for (const batch of inBatches(entries)) {
     const requests = batch.filter(({ isRequest }) => isRequest).map((entry) => decodeRaftRequest(reader.read(entry)));
-    // The reader keeps seeing the database as it was before the batch, because the writer only appends pages until it commits.
+    // The open reader of this file is not affected by this writer. The writer only appends pages until it commits, so the reader keeps
+    // seeing the database as it was before this batch of requests.
     using writer = BoltWriter.open(path);
     using file = BoltFile.open(path);
     const edge = writer.rightEdge(ROW_BUCKET);

@@ -37,14 +37,14 @@ export interface ReplayedLog {
   revision: Revision;
   /** The number of log entries that the database has not applied yet. */
   entries: number;
-  /** How many of the unapplied entries change users, roles or permissions. Such entries create no rows, so they are not in the delta. */
+  /** How many of the unapplied entries change users, roles or permissions. Such entries change no keys, so they are not in the delta. */
   authChanges: number;
   doubts: Doubts;
-  /** The rows that the entries create; undefined when they create none. */
+  /** A delta with the puts and deletes that the unapplied entries produce, or undefined if they produce none. */
   delta: FinishedDelta | undefined;
 }
 
-/** Size of the batches in which rows go to the encoder. */
+/** The size of the batches in which key changes are passed to the delta encoder. */
 const BLOCK_BYTES = 256 * 1024;
 /** The cost of applying one request, expressed in bytes read. It is used to decide when to yield to the event loop. */
 const REQUEST_COST_BYTES = 4096;
@@ -81,7 +81,7 @@ export interface AppliedRequests {
 }
 
 /**
- * Applies requests to the state of a database, which is only read. The new rows go to `onRow`.
+ * Evaluates requests against the state of a database, without modifying the database. Each resulting put or delete is passed to `onRow`.
  * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
  */
 export async function applyRequests(
@@ -127,7 +127,10 @@ function releaseLine(clusterVersion: string): string {
   return clusterVersion.replace(/\.0$/, '');
 }
 
-/** Builds one delta from rows. It has no cluster id, because it is only read together with its database. */
+/**
+ * Builds one delta from the replayed puts and deletes. The delta has no cluster id, because it is only ever read together with the database
+ * that it continues.
+ */
 class DeltaRows {
   readonly #encoder = new DeltaEncoder({ clusterId: 0n, timeline: 1, epoch: randomBytes(16).toString('hex') });
   readonly #builder = new RowBlockBuilder();

@@ -11,7 +11,7 @@ import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
 import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 
-/** Receives the rows that etcd would write, in order. A tombstone has only a key. */
+/** Receives the key versions (rows) that etcd would write to its database, in order. A tombstone has only a key. */
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
 
 const NOTHING = new Uint8Array(0);
@@ -39,14 +39,16 @@ export interface ApplierOptions {
  */
 export class RequestApplier {
   revision: Revision;
-  /** The leases that the requests granted and revoked. They are recorded separately, because they create no rows. */
+  /**
+   * The leases that the requests granted and revoked. They are recorded separately, because a grant or a revocation is not a key change.
+   */
   readonly leaseRecords: LeaseRecord[] = [];
   /** Number of changes of users, roles or permissions. */
   authChanges = 0;
   readonly doubts: Doubts = {};
   readonly alarms: Alarms;
   compactRevision: Revision;
-  /** Number of rows in the revision being written. */
+  /** The number of puts and deletes so far in the revision that is being written. */
   #changes = 0;
   /** The reasons why the outcome of the current request is uncertain. The request is reported as uncertain only if it changes something. */
   readonly #reasons: Reasons = new Set();

@@ -10,8 +10,8 @@ export interface TxnChecks {
   /** Whether the alarm NOSPACE also makes etcd refuse the puts of a nested transaction. */
   nestedPuts: boolean;
   /**
-   * Whether every member checks the reads in a transaction. In earlier releases, only the member that the client was waiting on checked
-   * them (removeNeedlessRangeReqs in server.go).
+   * Whether every member checks the read operations in a transaction. In earlier releases, they were checked only by the member that had
+   * received the client's request (removeNeedlessRangeReqs in server.go).
    */
   reads: boolean;
   /** Whether etcd keeps enforcing its other checks after a new alarm is raised. See `Alarms`. */
@@ -21,9 +21,10 @@ export interface TxnChecks {
 }
 
 /**
- * The first patch release with each check, by minor version of etcd 3, up to 3.4.45, 3.5.37, 3.6.18 and 3.7.5. The line 3.4 ended with
- * 3.4.45. Sources, at etcd's release tags: its CHANGELOG, checkTxnReqsPermission, costTxnReq, applierV3backend.Alarm in etcdserver/apply.go
- * of 3.4 and 3.5, and restoreAlarms in etcdserver/apply/uber_applier.go from 3.6.0 on.
+ * For each check and each minor version of etcd 3, the first patch release that performs the check. The table covers the releases up to
+ * 3.4.45 (the last release of 3.4), 3.5.37, 3.6.18 and 3.7.5. Sources, at etcd's release tags: its CHANGELOG, checkTxnReqsPermission,
+ * costTxnReq, applierV3backend.Alarm in etcdserver/apply.go of 3.4 and 3.5, and restoreAlarms in etcdserver/apply/uber_applier.go from
+ * 3.6.0 on.
  */
 const FIRST_PATCH: Readonly<Record<keyof TxnChecks, Readonly<Record<number, number>>>> = {
   nestedRights: { 4: 42, 5: 28, 6: 9, 7: 0 },

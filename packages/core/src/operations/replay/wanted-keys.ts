@@ -48,7 +48,7 @@ export class WantedKeys {
     return this.#points.find(hash) !== -1;
   }
 
-  /** Tracks a key that was found through its lease. */
+  /** Adds a key that no request names, but that is needed because it is attached to one of the wanted leases. */
   remember(hash: KeyHash): void {
     if (this.#points.find(hash) === -1) this.#points.insert(hash, 0);
   }

@@ -14,9 +14,9 @@ export interface AppendDeltasOptions {
   edge: RightEdge;
   /** Receives the lease records of the deltas. */
   leases?: ChainLeases;
-  /** Awaited after each block, to limit the amount of data that is not yet written. */
+  /** Awaited after each block of changes has been appended. It limits how much data is waiting to be written to disk. */
   settle?: () => Promise<void>;
-  /** The last revision in the file. Rows up to this revision are skipped. */
+  /** The last revision that the database file already has. The deltas' changes up to this revision are skipped. */
   after: Revision;
   /** The last revision to append. */
   upTo: Revision;
@@ -30,13 +30,13 @@ export interface AppendedDeltas {
   lastRevision: Revision;
   rows: number;
   rowBytes: number;
-  /** The leases that the appended rows refer to, each with the last revision that refers to it. */
+  /** The leases that the appended key versions refer to, each with the last revision that refers to it. */
   referencedLeases: Map<bigint, Revision>;
 }
 
 /**
- * Appends the rows of deltas after the last row of a database file. Rows that the file already has are skipped, and a gap in the revisions
- * is an error.
+ * Appends the key changes (rows) in deltas to a database file. Changes that the file already has are skipped, and a gap in the revisions is
+ * an error.
  * @throws DamagedObjectError naming the delta.
  */
 export async function appendDeltas(options: AppendDeltasOptions): Promise<AppendedDeltas> {
@@ -50,8 +50,8 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   };
   for await (const { entry, reader } of options.deltas) {
     requireOfChain({ entry, reader }, options);
-    // Skip the rows that earlier deltas have already appended. `clipAt` is set once per delta and not per block, because a revision may
-    // span several blocks of one delta. A revision never spans two deltas.
+    // Skip the revisions that were already appended from earlier deltas. `clipAt` is updated once per delta, and not after each block. One
+    // revision may span several blocks of a delta, and its remaining blocks must not be skipped. A revision never spans two deltas.
     const clipAt = appended.lastRevision;
     const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
     try {
@@ -66,7 +66,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
         await options.settle?.();
         await yielder.tick(block.bytes.length);
       }
-      // Verify the rest of the delta too. A restore reports damage anywhere in an object, even in parts whose rows it does not need.
+      // Verify the rest of the delta too. A restore reports damage anywhere in a delta, even in the parts that it does not need.
       await reader.checkUnread(range);
     } catch (error) {
       throw asDamageOf(entry.key, error);
@@ -76,7 +76,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
 }
 
 /**
- * Checks that a delta belongs to the cluster and the timeline of the chain.
+ * Checks that a delta belongs to the same cluster and the same backup history (timeline) as the full snapshot that is being restored.
  * @throws DamagedObjectError
  */
 export function requireOfChain({ entry, reader }: FetchedDelta, chain: { clusterId: bigint; timeline: number }): void {
@@ -85,7 +85,7 @@ export function requireOfChain({ entry, reader }: FetchedDelta, chain: { cluster
 }
 
 /**
- * Checks that the rows [from, to) continue the revision `reached` without a gap; returns the last revision.
+ * Checks that the changes with the indexes [from, to) in a block follow the revision `reached` without a gap. Returns their last revision.
  * @throws DamagedObjectError
  */
 export function requireContiguous(
@@ -108,12 +108,12 @@ export function requireContiguous(
   return revision;
 }
 
-/** Counts rows that are appended, and notes the leases that they refer to. */
+/** Counts the key versions (rows) that are appended, and records the leases that they refer to. */
 export function countRows(block: RowBlock, from: number, to: number, appended: AppendedDeltas): void {
   if (to <= from) return;
   const { data, offsets } = block;
   for (let row = from; row < to; row++) {
-    // A tombstone has an 18th byte in its key and never a lease in its value.
+    // Skip tombstones, which never have a lease. A tombstone is recognised by the 18th byte of its bbolt key.
     if (block.isTombstone(row)) continue;
     const lease = leaseOfRow(data, offsets[row]! + REVISION_KEY_BYTES, offsets[row + 1]!);
     if (lease !== 0n) appended.referencedLeases.set(lease, block.main(row));

@@ -17,9 +17,9 @@ import {
 } from './written-rows.ts';
 
 /**
- * Restores a chain with few deltas, by using a copy of the full snapshot as the database file. Either the snapshot's rows above the planned
- * revision are removed, or the rows of the deltas are appended to the bucket `key`. Appending may start while the snapshot is still being
- * copied.
+ * Restores a full snapshot that is followed by few deltas. A copy of the snapshot becomes the database file, and the deltas' changes are
+ * appended to its `key` bucket. If the snapshot is newer than the requested revision, its later changes are removed instead. Appending may
+ * start while the snapshot is still being copied.
  */
 export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, phases, path, opened } = job;

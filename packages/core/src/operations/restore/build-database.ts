@@ -25,7 +25,7 @@ export interface FullFacts {
   info: StoreInfo;
   /** Leases in the full snapshot. */
   leases: Map<bigint, StoredLease>;
-  /** Collects the lease records of the rest of the chain. */
+  /** Collects the lease TTLs that were recorded after the full snapshot. */
   chainLeases: ChainLeases;
   /**
    * The leases of the keys that exist at the planned revision. They are collected only if the restore removes later rows from the full
@@ -184,8 +184,8 @@ function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
 }
 
 /**
- * Returns a filter that accepts a lease record if it has a TTL or is later than `revision`. Any other record only shows that an earlier
- * lease with the same ID had ended. It says nothing about the lease that is in use at `revision`.
+ * Returns a filter that accepts a lease record if the record has a TTL, or was made after `revision`. An earlier record without a TTL only
+ * shows that a previous lease with the same ID had ended. It says nothing about the lease that is in use at `revision`.
  */
 function isUsefulHint(revision: Revision): (record: LeaseRecord) => boolean {
   return (record) => record.grantedTtlSeconds > 0 || record.askedAtRevision > revision;

@@ -45,8 +45,8 @@ export class ChainLeases {
   }
 
   /**
-   * Adds the records of all lease objects up to a revision, and possibly of some later ones. Adding a record early is harmless, because
-   * each record carries its own revision.
+   * Adds the records from all lease objects (backups of lease TTLs) up to a revision, and possibly from some later objects. Adding a record
+   * early is harmless, because each record carries its own revision.
    */
   async #takeObjects(upTo: Revision): Promise<void> {
     const { store, plan } = this.#source;

@@ -22,16 +22,16 @@ const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
 const LARGE_AHEAD = 6;
 const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
-/** The number of bytes that are read from a delta file at a time. A read is larger only if a single row exceeds this size. */
+/** The number of bytes that are read from a delta file at a time. A read is larger only if a single key change exceeds this size. */
 const SCRATCH_BYTES = 2 * 1024 * 1024;
-/** The number of bytes in each range request for the rows of a delta in a store. */
+/** The number of bytes in each range request when a delta is read directly from the store. */
 const RANGE_BYTES = 3 * 1024 * 1024;
 /** Copying a delta up to this size needs no I/O throttling, because the copy is deleted before the kernel writes it to disk. */
 const SHORT_LIVED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
  * Which deltas are verified by SHA-256. `small` means deltas of at most 256 KiB, for which hashing costs less than opening the object. The
- * SHA-256 check also detects damage to the stored SHA-256 value itself, which no CRC covers.
+ * CRCs in a delta cover everything except the delta's stored SHA-256, so only this check detects damage to that value.
  */
 export type Sha256Checks = 'all' | 'small' | 'none';
 
@@ -45,7 +45,9 @@ export interface FetchDeltasOptions {
    * only CRCs are checked.
    */
   spoolDir?: string | undefined;
-  /** Number of deltas fetched ahead of the one in use. By default, small ones are limited only by `prefetch`. */
+  /**
+   * The number of deltas to fetch in advance while the caller reads the current one. By default, small deltas use the limit of `prefetch`.
+   */
   fetchersMax?: number | undefined;
   /** Buffers to reuse, for callers that fetch their deltas in several separate calls. */
   memory?: DeltaMemory | undefined;
@@ -60,7 +62,9 @@ export interface FetchDeltasOptions {
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
-  /** Which deltas are checked by SHA-256 before their rows are read, in addition to the CRCs of all blocks that are read. Default: all. */
+  /**
+   * Which deltas are checked by SHA-256 before they are read. The default is `all`. The CRC of each block that is read is always checked.
+   */
   sha256?: Sha256Checks | undefined;
   signal?: AbortSignal | undefined;
   onBytes?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -266,9 +270,9 @@ export class DeltaMemory {
 }
 
 /**
- * Returns a source that reads a delta from a file. The reader keeps the buffers that it receives while opening the delta, so those are
- * allocated separately. Later reads share two reusable buffers, because the rows are copied out before a buffer is filled again. Restoring
- * many deltas therefore allocates almost nothing.
+ * Returns a `DeltaSource` that reads a delta from a file. `DeltaReader` keeps the buffers that it receives while it opens the delta, so
+ * those are allocated separately. All later reads share two reusable buffers, which is safe because their data is copied out before they
+ * are filled again. Restoring many deltas therefore allocates almost nothing.
  */
 function fileDeltaSource(file: FileHandle, bytes: number, memory: DeltaMemory): DeltaSource & { opened: () => void } {
   let opened = false;

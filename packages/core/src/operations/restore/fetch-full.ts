@@ -49,9 +49,9 @@ export interface FetchFullOptions extends FullCheckOptions {
   /** Start to sync the file while it is written; default: true. */
   isDurable?: boolean | undefined;
   /**
-   * Creates the new file as an overlay of an uncompressed, unencrypted local full snapshot. The new file gets only the meta pages, and the
-   * other pages stay in the snapshot, where they are verified on read if possible. If the file system can clone the snapshot, it is cloned
-   * instead.
+   * Creates the new file as an overlay on the full snapshot, which must be local, uncompressed and unencrypted. The new file gets only the
+   * bbolt meta pages. All other pages are read from the snapshot when they are needed, and are verified then if possible. If the file
+   * system can clone the snapshot, a clone is made instead of an overlay.
    */
   isLayered?: boolean | undefined;
   /** Called with the number of stored bytes read so far. */
@@ -210,7 +210,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
   const sink = plainSink(target, check);
   const decompressor = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
-  // Without compression, the batches are passed directly to the sink, which frees them.
+  // If the snapshot is not compressed, the batches go directly to the stream that writes the file, and that stream frees them.
   const consumedBytes = (): number => ('bytesWritten' in decompressor ? Number(decompressor.bytesWritten) : 0);
   await pipeline(inBatches(opened, { ownsChunks: isEncrypted, consumedBytes }), decompressor, sink, aborting);
   await target.finish(target.bytes);

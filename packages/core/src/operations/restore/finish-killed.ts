@@ -40,8 +40,9 @@ export async function finishKilledRestore(
   }
   const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
-    // Take over all staging directories before renaming any of them, because the original restore may in fact still be running. If it
-    // failed while it still owned its directories, it would delete even those that were already at their final paths.
+    // The original restore process may in fact still be running, so take ownership of all its temporary (staging) directories before
+    // renaming any. If that process failed while it still owned them, its cleanup would delete even the directories that were already at
+    // their final paths.
     for (const stage of stages) await stage.takeOver(id);
     for (const stage of waiting) await stage!.publish();
     // The restore has succeeded even if this cleanup fails.

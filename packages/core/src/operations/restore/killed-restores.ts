@@ -4,8 +4,8 @@ import { isAtWork, readMarker } from './stage-marker.ts';
 import { removeRemains } from './stage-remains.ts';
 
 /**
- * The maximum number of directories to search, because a root may be a whole disk. The search is breadth-first, so the deepest directories
- * are skipped.
+ * The maximum number of directories to search, because the search may start at the root of a whole disk. It is breadth-first, so if the
+ * limit is reached, the deepest directories are skipped.
  */
 const DIRECTORIES_MAX = 20_000;
 
@@ -17,9 +17,9 @@ export interface KilledRestore {
 }
 
 /**
- * Finds the working directories that were left behind when the restorer service was killed during a restore. It follows no symbolic links,
- * and takes 15 s if a directory belongs to another host or container. Restores from the command line have no request ID, and are left for
- * the user to clean up.
+ * Finds the working directories that were left behind when the restorer service was killed during a restore. It follows no symbolic links.
+ * If a directory was created on another host or in another container, checking that its process is dead takes 15 s. Directories of restores
+ * from the command line are not returned, because they have no request ID. The user has to delete those.
  */
 export async function findKilledRestores(roots: readonly string[], signal: AbortSignal): Promise<KilledRestore[]> {
   const directories = [...roots];

@@ -8,7 +8,10 @@ import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-s
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** The maximum number of objects of each kind that are searched for TTLs. Assuming a TTL is better than delaying the restore. */
+/**
+ * The maximum number of deltas, and of lease objects, that are searched for missing lease TTLs. Assuming a TTL is better than delaying the
+ * restore.
+ */
 const HINT_OBJECTS_MAX = 200;
 
 /**
@@ -21,8 +24,9 @@ export interface LeaseHintSources {
 }
 
 /**
- * Searches for the TTLs of leases in lease objects and deltas outside the plan. Only the lease records of a delta are read. Unreadable
- * objects are skipped with a warning, and their leases then get the assumed TTL.
+ * Searches for missing lease TTLs in backups that the restore does not otherwise use: deltas, and objects that hold only lease TTLs. From a
+ * delta, only the lease records are read. Unreadable objects are skipped with a warning, and their leases then get the default TTL for
+ * unknown leases.
  */
 export async function readLeaseHints(
   store: ObjectStore,
@@ -52,7 +56,7 @@ export async function readLeaseHints(
   return { records, warnings };
 }
 
-/** The records of lease objects, in order; skips unreadable objects with a warning. */
+/** Reads the records in lease objects (backups that hold only lease TTLs), in order. Unreadable objects are skipped with a warning. */
 export async function readLeaseRecords(
   store: ObjectStore,
   entries: readonly LeaseEntry[],

@@ -1,14 +1,14 @@
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 
-/** Minimum number of new leases (about 2 MB) between two sweeps that remove expired leases from the index. */
+/** Expired leases are removed from `LeaseIndex` periodically. At least this many leases (about 2 MB) are added between two such sweeps. */
 const SWEEP_LEASES_MIN = 8_192;
 
 export interface LeasePlanInput {
   /** Granted TTLs, in seconds, of the leases in the full snapshot. */
   base: ReadonlyMap<bigint, number>;
   leaseIndex: LeaseIndex;
-  /** The leases that the restored rows refer to, each with the last revision that refers to it. */
+  /** The leases that the restored key versions refer to, each with the last revision that refers to it. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
 }
@@ -24,8 +24,8 @@ export interface LeasePlan {
 }
 
 /**
- * Selects the leases of a restored database. A key whose lease is missing would never expire, so the plan includes every lease that a row
- * refers to, with an assumed TTL if necessary. An unnecessary lease is harmless, because it expires.
+ * Selects the leases of a restored database. A key whose lease is missing would never expire. So every lease that a restored key version
+ * refers to is included, with an assumed TTL if necessary. An unnecessary lease is harmless, because it expires.
  */
 export function planLeases(input: LeasePlanInput): LeasePlan {
   const { facts } = input.leaseIndex;
@@ -74,7 +74,7 @@ export interface LeaseIndexScope {
  */
 export class LeaseIndex {
   readonly facts = new Map<bigint, LeaseFacts>();
-  /** Leases that had ended by this revision may be missing. */
+  /** Leases that had ended by this revision may have been removed from this index to save memory. */
   forgottenUpTo: Revision = -1;
   readonly #scope: LeaseIndexScope;
   #sweep = { atSize: SWEEP_LEASES_MIN, upTo: -1 };
@@ -102,9 +102,10 @@ export class LeaseIndex {
   }
 
   /**
-   * Records that the database will be compacted at `revision` or later. After that compaction, no row refers to a lease that ended before
-   * `revision`. Periodic sweeps therefore drop those leases from the index, so that memory use does not grow with the number of deltas. An
-   * ended lease is kept for one more sweep, because etcd reports a lease as ended shortly before it deletes the lease's keys.
+   * Records that the database will be compacted at `revision` or later. After that compaction, no key refers to a lease that ended before
+   * `revision`. Such leases are therefore removed from the index in periodic sweeps, so that memory use does not grow with the number of
+   * deltas. A lease stays in the index for one extra sweep, because etcd reports a lease as ended shortly before it deletes the lease's
+   * keys.
    */
   compactedAt(revision: Revision): void {
     const { atSize, upTo } = this.#sweep;
@@ -120,8 +121,8 @@ export class LeaseIndex {
 }
 
 /**
- * Compares two fallback records for a lease's TTL. The oldest record after the restored revision is preferred. The second choice is the
- * newest record before the full snapshot.
+ * Decides which of two lease records is the better fallback for a lease's TTL. The first choice is the oldest record after the restored
+ * revision. The second choice is the newest record before the full snapshot.
  */
 function isBetterHint(
   { askedAtRevision: asked }: LeaseRecord,

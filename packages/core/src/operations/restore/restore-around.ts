@@ -14,15 +14,15 @@ import { planSafeBump, type SafeBump } from './safe-bump.ts';
 import { Warning } from '../../base/warnings.ts';
 
 export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas' | 'leaseObjects' | 'receipt'> {
-  /** The listing from which `plan` was made. */
+  /** The listing of the repository from which the restore plan was made. */
   inventory: Inventory;
   /** True if the user requested exactly the plan's full snapshot, so that no other backup may be used instead. */
   isFixed: boolean;
-  /** The safe revision bump to apply. It cannot be combined with `bumpRevision`. */
+  /** A revision bump that was computed to exceed every revision that clients can have seen. It cannot be combined with `bumpRevision`. */
   safeBump?: SafeBump | undefined;
   /**
-   * The receipt (a record of the restore's ID and result) to write, as in `restore`. The report from which the receipt is built includes
-   * the fields that this module adds.
+   * The receipt (a record of the restore's ID and result) to write, as in `restore`. Here, the receipt is built from a
+   * `RestoreAroundReport`, which has additional fields.
    */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
@@ -85,11 +85,11 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
  * Runs a planned restore, and protects the plan's objects from garbage collection while it runs.
  *
  * In two cases, other objects are used instead of the planned ones. `holdPlan` replaces an object that was marked for deletion after the
- * listing, and `planWithout` replaces a damaged object. Neither changes the revision, the timeline or the bump, because only the operator
- * may choose an older state.
+ * plan was made, and `planWithout` replaces a damaged object. Neither changes which state is restored, or the revision bump, because only
+ * the operator may choose an older state.
  *
- * @throws DamagedObjectError if an object is damaged and no other chain can restore the revision. Its remedy names the newest revision that
- * can still be restored. Other errors are as for `restore`.
+ * @throws DamagedObjectError if an object is damaged and no other backups can restore the revision. Its remedy names the newest revision
+ * that can still be restored. Other errors are as for `restore`.
  */
 export async function restorePlanned(options: RestorePlannedOptions): Promise<RestoreAroundReport> {
   const { inventory, isFixed, safeBump, receipt, ...rest } = options;
@@ -135,7 +135,8 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
       }
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
-      // Record the damage, unless the object is missing. The next listing shows a missing object anyway.
+      // Record the damage in the repository. A missing object needs no record, because the next listing of the repository shows that it is
+      // missing.
       if (error.code !== 'STORE_NOT_FOUND') {
         await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], signal);
       }
@@ -177,8 +178,8 @@ export function refusePartialBump(
 }
 
 /**
- * Plans the restore of the same revision again, in the same timeline but without the damaged objects. If the user requested a snapshot by
- * name, no other snapshot is used.
+ * Plans the restore of the same state again, without the damaged objects. If the user requested a snapshot by name, no other snapshot is
+ * used.
  */
 function planWithout(
   { inventory, isFixed }: RestorePlannedOptions,
@@ -213,8 +214,8 @@ function withAlternative(
 }
 
 /**
- * Returns backup files of the same timeline that the restore plan does not use, because they may contain the TTLs of the restored leases.
- * The files nearest to the restored revision come first.
+ * Returns other backups of the restored history (timeline), which the restore plan does not use. They may contain the TTLs of the restored
+ * leases. The backups nearest to the restored revision come first.
  */
 function leaseHintsFor(
   plan: RestorePlan,

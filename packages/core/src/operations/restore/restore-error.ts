@@ -13,7 +13,10 @@ interface FailedRestore {
   forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>;
 }
 
-/** Converts an error that occurred during a restore. File system errors are attributed to the restore's directories. */
+/**
+ * Converts an error that occurred during a restore into an error for the user. For a file system error, the message names the restore's
+ * target directories.
+ */
 export async function restoreError(thrown: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
   const error = firstFailure(thrown);
   if (signal?.aborted === true) {

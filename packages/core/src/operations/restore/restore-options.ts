@@ -29,7 +29,7 @@ export interface RestoreMember {
   walDir?: string | undefined;
 }
 
-/** What is known about a restored database before `lastKeys` are written. */
+/** Information about the restored database. It is passed to the callback `lastKeys`, which returns extra keys to write. */
 export interface RestoredStore {
   /** The id of the new cluster. */
   clusterId: bigint;
@@ -40,7 +40,10 @@ export interface RestoredStore {
 export interface RestoreOptions {
   store: ObjectStore;
   plan: RestorePlan;
-  /** The inventory from which the plan was made. It provides the recorded facts about the cluster, and the times for `keepHistory`. */
+  /**
+   * The list of backups from which the restore plan was made. It provides the recorded information about the cluster, and the revision
+   * times that `keepHistory` needs.
+   */
   inventory?: Inventory | undefined;
   /** How much history to keep. The default is the history that the cluster had. */
   keepHistory?: KeepHistory | undefined;
@@ -48,7 +51,7 @@ export interface RestoreOptions {
   onlyPrefix?: readonly Uint8Array[] | undefined;
   /** The quota with which etcd will be started, or Infinity for no quota. The default is the recorded quota, or else etcd's default. */
   quotaBackendBytes?: number | undefined;
-  /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */
+  /** The private keys for decrypting backups. Without them, restoring an encrypted backup fails with IDENTITY_MISSING. */
   identities?: Identities | undefined;
   /** The members whose directories this restore creates. The other members are restored on their own hosts. */
   dataDirs: readonly RestoreMember[];
@@ -68,7 +71,10 @@ export interface RestoreOptions {
   leaseUnknownTtlSeconds?: number;
   /** Deltas that may contain the TTLs of otherwise unknown leases. Only their lease records are read, and only if needed. */
   leaseDeltas?: readonly DeltaEntry[];
-  /** Lease objects outside the plan that may contain the TTLs of otherwise unknown leases. */
+  /**
+   * Lease objects (backups that hold only lease TTLs) that the restore plan does not use. They may contain the TTLs of otherwise unknown
+   * leases.
+   */
   leaseObjects?: readonly LeaseEntry[];
   /**
    * How leases are restored:
@@ -83,8 +89,8 @@ export interface RestoreOptions {
    */
   bumpRevision?: number | undefined;
   /**
-   * Writes these keys in one additional revision. All members of the cluster MUST get the same keys. It cannot be combined with
-   * `bumpRevision`.
+   * Returns extra keys, which are written in one additional revision after the restored revision. All members of the cluster MUST get the
+   * same keys. This option cannot be combined with `bumpRevision`.
    */
   lastKeys?: ((restored: RestoredStore) => readonly { key: Uint8Array; value: Uint8Array }[]) | undefined;
   /** Clears the alarms. A restored NOSPACE alarm would keep the new cluster read-only. */
@@ -99,7 +105,7 @@ export interface RestoreOptions {
   sha256?: boolean | undefined;
   /** Accept a full snapshot whose own trailing SHA-256 is missing or wrong. */
   skipHashCheck?: boolean;
-  /** Computes the HashKV of the result for the report. This takes one or two passes over the rows. */
+  /** Computes the HashKV of the restored database for the report. This reads the database once or twice more. */
   hashKv?: boolean;
   /** Whether the result is synced to disk, so that it survives a power failure; default: true. A cache turns this off to save time. */
   isDurable?: boolean | undefined;
@@ -114,8 +120,8 @@ export interface RestoreOptions {
    */
   unpacked?: UnpackedFull | undefined;
   /**
-   * Called before any rows are appended to an overlay (see `isLayered`), with the local full snapshot that the overlay is based on. It is
-   * called only if the database keeps all rows of that snapshot.
+   * Called with the local full snapshot on which an overlay database is based (see `isLayered`), before any deltas are appended. It is
+   * called only if the restored database keeps all key versions of that snapshot.
    */
   onLower?: ((lower: LowerFile) => void) | undefined;
   /**
@@ -145,7 +151,7 @@ export interface RestoreReport {
   /** Set if the database is an overlay, which contains only changed pages. This local full snapshot contains all other pages. */
   lower?: LowerFile | undefined;
   deltas: number;
-  /** The number of rows from deltas in the restored database. */
+  /** The number of key versions in the restored database that came from deltas. */
   rowsAppended: number;
   rowBytesAppended: number;
   bytesFetched: number;
@@ -171,7 +177,7 @@ export interface RestoreSettings {
   target: EtcdTarget;
   leaseUnknownTtlSeconds: number;
   leases: LeaseMode;
-  /** The revision after a bump. The last row has this revision, and it is also the compact revision. */
+  /** The revision after a revision bump. It is both the revision of the database's last entry, and the compact revision. */
   bumpedRevision: Revision | undefined;
   fetchersMax: number | undefined;
   verify: boolean;

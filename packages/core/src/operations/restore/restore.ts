@@ -32,12 +32,13 @@ import { rewriteRows } from './rewrite-rows.ts';
 import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
 
 /**
- * Runs a restore plan, and writes data directories that etcd can start from. No etcd is needed, because the rows are appended directly to
- * the database file. Each directory appears only when it is complete and synced to disk, and a target that contains data is refused. A
- * restore needs about 100 MB of memory. If it drops history, it needs additional memory for each live key: the key's length plus 60 bytes.
+ * Runs a restore plan, and writes data directories that etcd can start from. No etcd is needed, because the backed-up changes are appended
+ * directly to the database file. Each directory appears only when it is complete and synced to disk, and a target that contains data is
+ * refused. A restore needs about 100 MB of memory. If it drops history, it needs additional memory for each live key: the key's length plus
+ * 60 bytes.
  *
- * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
- * must not be used: plan again without it (`restorePlanned` does).
+ * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, and the errors of the store. Throws DamagedObjectError if a backup
+ * object is damaged. The caller should then plan again without that object, as `restorePlanned` does.
  */
 export async function restore(given: RestoreOptions): Promise<RestoreReport> {
   const options = { ...given, store: withReadCache(given.store) };
@@ -129,13 +130,14 @@ async function buildDatabase(
   await mkdir(spoolDir, { mode: 0o700 });
   await using opened = new AsyncDisposableStack();
 
-  // 1. Write the rows of the plan's revision, with as much history as the database may have.
+  // 1. Write the keys as of the planned revision, with as much revision history as the size limits allow.
   const history = await planHistory(options);
   const job = { options, settings, history, phases, path, spoolDir, opened };
   const written = await (history.isAppended ? appendToFull(job) : rewriteRows(job));
   const { writer, syncing, fetched, facts, appended, compaction } = written;
 
-  // 2. Write the leases, which watches do not report, and the membership of the new cluster.
+  // 2. Write the leases and the membership of the new cluster. Leases need a separate step, because they are not among the watched key
+  //    changes.
   const alarms = keepLastingAlarms(written, history.limits);
   const { leases, warnings } = await phases.run('leases', 0, () =>
     blaming(options.plan.full.key, () =>

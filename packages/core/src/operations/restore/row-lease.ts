@@ -1,7 +1,7 @@
 /**
  * Returns the lease ID of a stored KeyValue, or 0n if it has none (mvccpb.KeyValue: 1 key, 2 create, 3 mod, 4 version, 5 value, 6 lease).
- * It is optimised for scanning millions of rows: fields are skipped instead of decoded, and only a row with a lease allocates a bigint. An
- * invalid KeyValue also gives 0n, so that the row is copied unchanged and left to etcd.
+ * It is optimised for scanning millions of values: fields are skipped instead of decoded, and a bigint is allocated only if there is a
+ * lease. An invalid KeyValue also gives 0n instead of an error, so that the restore copies it unchanged and leaves it to etcd to handle.
  */
 export function leaseOfRow(bytes: Buffer, start: number, end: number): bigint {
   let offset = start;

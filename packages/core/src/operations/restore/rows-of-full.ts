@@ -15,11 +15,15 @@ interface FullOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The temporary disk space for full snapshots that are unpacked in advance. A larger snapshot is unpacked on its own. */
+/**
+ * The limit on the temporary disk space for full snapshots that are unpacked in advance. A snapshot that exceeds the limit is unpacked by
+ * itself, with no others at the same time.
+ */
 const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
- * Yields the rows of each full snapshot, oldest first. The rows of one snapshot can be read only until the next full snapshot is requested.
+ * Yields a reader for the key versions (rows) in each full snapshot, oldest first. A snapshot can be read only until the next snapshot is
+ * requested.
  */
 export async function* rowsOfFulls(
   store: ObjectStore,

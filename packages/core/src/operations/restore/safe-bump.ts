@@ -21,7 +21,7 @@ export interface SafeBump {
   by: number;
   /** The bumped revision. */
   revision: Revision;
-  /** The highest revision in any object of any timeline. */
+  /** The highest revision in any of the cluster's backups, including those from before earlier restores. */
   highestCaptured: Revision;
   /** The time at which `highestCaptured` was observed, or undefined if it is unknown. */
   highestCapturedMs: number | undefined;
@@ -108,7 +108,7 @@ function explain(bump: Omit<SafeBump, 'explanation'>, latestMs: number): string 
   return `The highest revision in the backups is ${bump.highestCaptured}. ${lag}. ${rate}. With a safety factor of two, no watching client can have passed revision ${bump.revision}, so the revision is bumped by ${bump.by}.`;
 }
 
-/** Revisions with their observation times, from names and manifests. */
+/** Returns revisions together with the times at which they were observed. Both come from the names and manifests of the backups. */
 function pointsOf(timeline: TimelineInventory): Point[] {
   const points = [
     ...timeline.fulls.map((full) => ({ revision: full.revision, timeMs: observedAtMs(full) })),
@@ -127,8 +127,8 @@ function observedAtMs(full: FullEntry): number {
 }
 
 /**
- * Returns the first revision and the start time of a timeline, if that time is reliable. It is not reliable for an imported timeline, where
- * it comes from the imported files.
+ * Returns the first revision and the start time of a backup history (timeline), if that time is reliable. For backups that were imported
+ * from another tool, the start time comes from the imported files, and is not reliable.
  */
 function beginOf({ record, fulls }: TimelineInventory): Point[] {
   const isCaptured = fulls.every(({ manifest }) => manifest.cause !== 'import');
@@ -142,9 +142,9 @@ function latestOf(timesMs: readonly number[]): number {
 }
 
 /**
- * Returns the revisions of damaged and incomplete backups, because their names still show that the cluster reached those revisions. The
- * time in the name of a damaged or incomplete full snapshot is ignored. That snapshot may have been built later from other backups, which
- * only its manifest would show.
+ * Returns the revisions of damaged and incomplete backups, because their names still show that the cluster reached those revisions. For a
+ * full snapshot, the time in the name is ignored. The snapshot may have been built from other backups long after that revision, and without
+ * a usable manifest there is no way to tell.
  */
 function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
   return [...incomplete, ...damaged].flatMap(({ key }): Point[] => {
@@ -156,8 +156,8 @@ function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
 
 /**
  * Returns an upper bound on the number of revisions that were written in any one second. A backup's name gives only the time of its last
- * revision. Its other revisions may have been written at any time since the previous backup. Merging deltas leaves fewer known times, which
- * can only raise the bound.
+ * revision. Its other revisions may have been written at any time since the previous backup. After deltas have been merged, fewer times are
+ * known, so merging can raise the bound but never lower it.
  * @param points The known revisions and times of the timeline, sorted by revision.
  */
 function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {

@@ -22,13 +22,16 @@ const HEARTBEAT_MS = 2_000;
  */
 const SILENCE_MS = 15_000;
 const POLLS = 30;
-/** The last heartbeat of each restore that was found to be dead. That restore is checked again only if it writes a newer heartbeat. */
+/**
+ * Caches the last heartbeat of each restore process that was found to be dead. That process is checked again only if it writes a newer
+ * heartbeat.
+ */
 const deadHeartbeats = new Map<string, number>();
 
 /** The content of the marker file in a working directory. It identifies the owning process, and has the data that `Claim.note` added. */
 export interface StageMarker {
   tool: 'etcd-ops';
-  /** The ID of the `Claim` that wrote the marker. */
+  /** The ID of the restore attempt that owns the working directory (see `Claim`). */
   id: string;
   host: string;
   /** The PID namespace in which `pid` is valid. */
@@ -61,7 +64,7 @@ export class Claim implements Disposable {
     this.#request = request;
   }
 
-  /** The names of the files that this claim creates in the working directory. */
+  /** The names of the files with which this object records its ownership in the working directory. */
   get names(): string[] {
     return [MARKER, heartbeatFileName(this.id)];
   }

@@ -5,7 +5,10 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
 import { Claim, isAtWork, MARKER, readMarker, type StageMarker } from './stage-marker.ts';
 
-/** Matches the names that a restore may leave next to its marker: the staged content, and files that were being deleted. */
+/**
+ * Matches the names that a restore may leave in its working directory, besides the marker file. `content-*` is the result that was being
+ * built, and `gone-*` is an entry that was being deleted.
+ */
 const OWN_NAME = /^(?:content|gone)-[0-9a-f-]{36}$/;
 
 /**
@@ -31,8 +34,8 @@ export async function remainsAt(
 }
 
 /**
- * Empties the working directory of a restore that appears to be dead. Each entry is renamed before it is deleted. If the earlier restore
- * resumes, its files are therefore either complete or missing, so it cannot move a partial result to the final path.
+ * Empties the working directory of a restore that appears to be dead. Each entry is renamed before it is deleted. If that restore resumes
+ * after all, it therefore finds its files either complete or missing, and cannot move a half-deleted result to the final path.
  */
 export async function clearRemains(work: string, kept: readonly string[]): Promise<void> {
   for (const name of await readdir(work)) {

@@ -15,20 +15,24 @@ const activeTargets = new Set<string>();
 interface PrepareOptions {
   /** Id of the restore request. */
   request?: string | undefined;
-  /** Called with the marker of a restore that was killed here, before its leftovers are removed. */
+  /**
+   * Called if a killed restore left files in this working directory, before they are removed. It receives the content of that restore's
+   * marker file.
+   */
   onStale?: (marker: Partial<StageMarker>) => Promise<void>;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * A directory that appears atomically. It is built in `content`, and `publish` renames it to the target in one step.
+ * A directory that appears atomically. It is built at the path `content` inside a temporary working directory, and `publish` renames it to
+ * the target in one step.
  *
- * - A missing target is built in `<target>.part` and renamed. An existing empty target, such as a mounted volume, is kept: its content is
- *   built in `<target>/.etcd-ops.part`, and the only entry of `content` is renamed into the target.
+ * - If the target does not exist, it is built in `<target>.part` and renamed. An existing empty target, such as a mounted volume, is kept.
+ *   Its content is then built in `<target>/.etcd-ops.part`, and the single entry in `content` is moved into the target.
  * - A working directory that a killed restore left behind is deleted. If the working directory is in use, or was not created by a restore,
  *   the new restore is refused.
- * - Each restore builds under a unique name. If a restore that appeared dead resumes, it therefore finds nothing to write to, and cannot
- *   delete what another restore is building.
+ * - Each restore gives its `content` directory a unique name. If a restore that appeared dead resumes, it therefore finds nothing to write
+ *   to, and cannot delete what another restore is building.
  */
 export class StagedDirectory {
   readonly target: string;
@@ -65,8 +69,8 @@ export class StagedDirectory {
     let stage: StagedDirectory | undefined;
     try {
       const inside = await isEmptyDirectory(target);
-      // Delete any working directory that a killed restore left next to the target. A restore would have put it there before the target was
-      // created or mounted.
+      // The target exists, so this restore works inside it. But a killed restore may have run before the target was created or mounted, and
+      // left its working directory next to the target. Delete that directory.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
       const claim = new Claim(workOf(target, inside), request);
       stage = new StagedDirectory(target, inside, contentOf(claim), inside ? [] : await makeParents(target));

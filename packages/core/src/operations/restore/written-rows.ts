@@ -11,7 +11,7 @@ import type { HistoryPlan } from './history/plan-history.ts';
 import type { Phases } from './phases.ts';
 import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
 
-/** The input of `appendToFull` and `rewriteRows`, the two strategies for writing the rows of a restored database. */
+/** The input of `appendToFull` and `rewriteRows`, the two strategies for writing the keys of a restored database. */
 export interface RowsJob {
   options: RestoreOptions;
   settings: RestoreSettings;
@@ -24,14 +24,17 @@ export interface RowsJob {
   opened: AsyncDisposableStack;
 }
 
-/** A database with the rows of the plan's revision, and the other buckets of its full snapshot. Not yet committed. */
+/**
+ * A restored database that has its keys as of the planned revision, and the other bbolt buckets of the full snapshot. It is not committed
+ * yet.
+ */
 export interface WrittenRows {
   writer: BoltWriter;
   syncing: SyncBehind | undefined;
   fetched: Pick<FetchedFull, 'method' | 'lower'>;
   facts: FullFacts;
   appended: AppendedDeltas;
-  /** The compaction that was applied. It is absent if the database has all rows of its backups. */
+  /** The compaction that was applied. It is absent if no history from the backups was dropped. */
   compaction?: Compaction;
 }
 
@@ -42,7 +45,7 @@ export async function syncBehind({ options, path, opened }: RowsJob): Promise<Sy
   return opened.use(new SyncBehind(file, (await file.stat()).size));
 }
 
-/** The function to await after each block of rows: it limits the amount of unwritten data. */
+/** Returns a function to await after each block of changes is appended. It limits how much data is waiting to be written to disk. */
 export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | undefined): () => Promise<void> {
   return async () => {
     await writer.settle(1);
@@ -50,10 +53,13 @@ export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | un
   };
 }
 
-/** Checks that the rows reach the planned revision, appends the row of a revision bump if there is one, and completes the bucket. */
+/**
+ * Completes the `key` bucket. It checks that the planned revision was reached, and appends the placeholder entry if the revision is bumped.
+ */
 export function finishRows(edge: RightEdge, { lastRevision }: AppendedDeltas, { options, settings }: RowsJob): void {
   if (lastRevision !== options.plan.revision) throw endsEarly(lastRevision, options.plan.revision);
-  // A revision bump writes a row without a value, as etcdutl does. Source: modifyLatestRevision in etcdutl/snapshot/v3_snapshot.go.
+  // A revision bump is an entry without a value at the new revision, as in etcdutl. Source: modifyLatestRevision in
+  // etcdutl/snapshot/v3_snapshot.go.
   if (settings.bumpedRevision !== undefined) edge.append(encodeRevisionKey(settings.bumpedRevision), Buffer.alloc(0));
   edge.finish();
 }

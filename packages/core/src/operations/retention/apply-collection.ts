@@ -17,8 +17,9 @@ import { liveHolds, stageRemoval } from './stage-removal.ts';
 /** Each time it has deleted this many objects, garbage collection checks for new records that protect backups (holds and pins). */
 const REMOVALS_BETWEEN_CHECKS = 200;
 /**
- * Garbage collection stops deleting its expired records (pins, holds and marks) after the store has refused this many deletions. The
- * records are deleted oldest first, and object locks expire in the same order. So the remaining records would be locked too.
+ * Garbage collection also deletes its own expired records (pins, holds and marks), but gives up after the store has refused this many of
+ * those deletions. The usual cause is an object lock. The oldest records are deleted first, and their locks expire first, so the remaining
+ * records would be locked too.
  */
 const STAYING_RECORDS_MAX = 5;
 /**
@@ -40,14 +41,17 @@ export interface CollectionReport {
   pinnedMeanwhile: boolean;
   /** The number of deleted leftovers of killed processes: temporary files and incomplete uploads. */
   swept: number;
-  /** Expired and released pins, and expired holds, that were removed. */
+  /** The number of removed records that had stopped protecting backups: expired or released pins, and expired holds. */
   recordsRemoved: number;
-  /** The pins, holds and marks that the store refused to change for a reason other than an object lock. The next run retries them. */
+  /**
+   * The records of garbage collection (pins, holds and marks) that the store refused to change for a reason other than an object lock. The
+   * next run retries them.
+   */
   recordsRefused: { key: string; problem: string }[];
 }
 
 export interface ApplyCollectionOptions extends CollectionOptions {
-  /** Called when all objects of a decision are gone. */
+  /** Called when all objects that one `RetentionDecision` covers have been deleted. */
   onRemoved?: (decision: RetentionDecision) => void;
   /**
    * Deletes the temporary files and incomplete uploads of killed processes, and returns their number. By default, the store's built-in
@@ -105,7 +109,8 @@ export async function applyCollection(
 }
 
 async function recordPromise({ inventory, losses, promise }: Collection, options: CollectionOptions): Promise<void> {
-  // Do not record a restorable range in an empty repository. The directory may be the mount point of a disk that is not mounted.
+  // Do not write the record of restorable revisions into an empty repository. The directory may be empty only because its disk is not
+  // mounted.
   if (losses.left.length === 0) return;
   const nowMs = options.now();
   await writePromise(
@@ -135,8 +140,8 @@ async function finishInFullStore(
   { marked, removed }: CollectionReport,
 ): Promise<void> {
   const { inventory } = collection;
-  // This write can still fail, because a store may take minutes to notice the freed space. The previously recorded restorable range then
-  // remains, so the deleted backups look like a gap.
+  // This write can still fail, because a store may take minutes to notice the freed space. The old record of restorable revisions then
+  // stays in place, so the backups that were just deleted are reported as a gap.
   if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
     if (options.acceptsLosses === true) throw refusal;
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
@@ -240,8 +245,8 @@ async function tidyMarks(
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
-    // Rewrite a deletion mark only if it lists an object that is now being kept. A mark may still list objects that were already deleted,
-    // because the store's listing shows that they are gone.
+    // Rewrite a mark (a record that announces deletions) only if it lists an object that is now being kept. It is harmless if a mark lists
+    // objects that were already deleted, because readers see from the store's listing that those are gone.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
     const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
@@ -290,7 +295,9 @@ async function deleteEndedRecords(
   }
 }
 
-/** Changes one record, and returns whether the store accepted the change. A refusal does not stop garbage collection. */
+/**
+ * Writes or deletes one record of garbage collection, and returns whether the store accepted the change. A refusal does not stop the run.
+ */
 async function tryRecord(
   key: string,
   change: () => Promise<void>,

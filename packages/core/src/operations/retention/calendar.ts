@@ -19,8 +19,8 @@ export class Calendar {
   /** Returns the sequence number of the calendar period that contains this time. */
   numberOf(timeMs: number, period: CalendarPeriod): number {
     const offsetMs = this.#offsets(timeMs);
-    // For hours, the whole hours of the UTC offset are ignored, and only its minutes are applied. The hour that repeats at the end of
-    // daylight saving time therefore counts as two separate hours.
+    // To number the hours, apply only the minutes of the time zone's UTC offset, and ignore its whole hours. The hour that repeats at the
+    // end of daylight saving time then counts as two separate hours.
     if (period === 'hour') return Math.floor((timeMs + (offsetMs % HOUR_MS)) / HOUR_MS);
     const localMs = timeMs + offsetMs;
     const day = Math.floor(localMs / DAY_MS);

@@ -47,7 +47,7 @@ export interface CollectionOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The retention plan of a repository, and the state of its removals. */
+/** The plan for one run of garbage collection: which backups are kept, and how far the deletion of each other backup has progressed. */
 export interface Collection {
   inventory: Inventory;
   plan: RetentionPlan;
@@ -59,7 +59,7 @@ export interface Collection {
    * these pins.
    */
   releasedPins: string[];
-  /** The restorable range to record afterwards. By default, it is derived from the policy. */
+  /** The record of restorable revisions to write after garbage collection. By default, it is derived from the retention policy. */
   promise?: PromiseRecord;
 }
 
@@ -102,8 +102,8 @@ function neededByUnavailable(inventory: Inventory): Map<string, string> {
 }
 
 /**
- * Pins that have not expired.
- * @throws EtcdOpsError MANIFEST_DAMAGED when one cannot be read.
+ * Returns the pins (records that protect backups from deletion) that have not expired.
+ * @throws EtcdOpsError MANIFEST_DAMAGED if a pin cannot be read.
  */
 export function livePins(records: RetentionRecords, nowMs: number): StoredRecord<PinRecord>[] {
   const unreadable = records.damaged.find(({ kind }) => kind === 'pin');

@@ -1,8 +1,11 @@
 /**
  * Handles two hosts with diverged histories (`Dispute`). This happens when a second daemon (`rival`) takes over the repository while the
- * original `host` is still running, and the two back up different etcd clusters. Each history gets a pin, and an operator chooses a history
- * by removing the other history's pin. The pin IDs are derived from the number of the second daemon's timeline, so a daemon can find the
- * pins without a listing.
+ * original `host` is still running, and the two back up different etcd clusters. The second daemon's backups go into a new timeline (a
+ * numbered backup history).
+ *
+ * Each of the two histories gets a pin, which is a record that protects backups from deletion. An operator chooses one history by removing
+ * the other history's pin. The pin IDs are derived from the number of the new timeline, so a daemon can find the pins without listing the
+ * store.
  */
 import { createHash } from 'node:crypto';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
@@ -51,8 +54,8 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
 }
 
 /**
- * Returns the original host whose history diverged from this timeline, and whether an operator has chosen that host. If no such host
- * exists, the function makes only one request to the store.
+ * Checks whether the given backup history (timeline) began when a daemon took over the repository from a running host with different data.
+ * If so, returns that original host, and whether an operator has chosen it. If not, the check takes only one request to the store.
  * @throws EtcdOpsError STORE_...
  */
 export async function readClaimant(
@@ -71,8 +74,9 @@ export async function readClaimant(
 }
 
 /**
- * Pins both histories. The original host's history is pinned at `seen`, the last state that this host captured. Later revisions of its
- * timeline may come from the other daemon. Returns false if no backup of the original host is left.
+ * Protects both of two diverged histories from deletion, by creating a pin for each. The original host's history is pinned at `seen`, the
+ * last state that this host captured, because later revisions may come from the other daemon. Returns false if no backup of the original
+ * host is left.
  * @throws EtcdOpsError as `createPin` does.
  */
 export async function openDispute(
@@ -88,8 +92,8 @@ export async function openDispute(
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
   const common = { cluster, inventory, dispute, nowMs: Date.now() };
-  // Pin the original host's history last. An operator chooses a history by removing the other history's pin, so this pin alone would look
-  // as if the operator had chosen the original host.
+  // Create the pin that protects the original host's history last. An operator chooses a history by removing the other history's pin. If
+  // only this pin existed, it would look as if the operator had chosen the original host.
   await createPin(store, {
     ...common,
     id: pinId('rival', timeline),
@@ -106,7 +110,7 @@ export async function openDispute(
 }
 
 /**
- * Removes the pins of both histories.
+ * Removes the pins that protect both of two diverged histories from deletion.
  * @throws EtcdOpsError STORE_...
  */
 export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
@@ -116,8 +120,9 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
 }
 
 /**
- * Ends the other daemon's timeline (its history in the repository) by starting a new, empty timeline. An etcd that has compacted the old
- * timeline's last revision cannot be compared with it. Without a new timeline, the backups of that etcd would be appended to the old one.
+ * Ends the backup history (timeline) of the daemon that took over the repository, by starting a new, empty timeline. Otherwise the next
+ * daemon could append its backups to that timeline by mistake. It would not notice the divergence if its etcd has compacted the timeline's
+ * last revision, because nothing is then left to compare.
  * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(

@@ -18,10 +18,10 @@ const WEEKLY_DAYS = 36;
  * - the five weeks that end yesterday: the last of each week;
  * - and the newest snapshot.
  *
- * Those weeks end yesterday, so their boundaries move every day, and the last snapshot of a week today is not the last one tomorrow. As a
- * result, etcd-backup-restore keeps no snapshot for longer than eight days if it runs continuously. To keep a month of backups as intended,
- * this function also keeps the last snapshot of each calendar week. A snapshot between 35 and 36 days old may be kept a day longer than
- * etcd-backup-restore would keep it.
+ * The five weeks end yesterday, so their boundaries move every day. A snapshot that is the last of its week today is no longer the last
+ * tomorrow, and is then deleted. As a result, etcd-backup-restore keeps no snapshot for longer than eight days if it runs continuously. To
+ * keep a month of backups as intended, this function also keeps the last snapshot of each calendar week. A snapshot between 35 and 36 days
+ * old may be kept a day longer than etcd-backup-restore would keep it.
  *
  * @param timesMs The times at which the snapshots were taken, in ascending order.
  * @returns the indexes of the snapshots to keep.

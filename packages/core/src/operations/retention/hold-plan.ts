@@ -11,11 +11,11 @@ export interface HeldPlan extends Omit<Hold, 'key'> {
 
 export interface HoldPlanOptions {
   plan: RestorePlan;
-  /** The purpose of the hold, such as `restore`. It is shown to users. */
+  /** Why the backups are being protected from garbage collection, such as `restore`. It is shown to users. */
   purpose: string;
   /** The keys of the objects that the plan must not use. */
   exclude: ReadonlySet<string>;
-  /** True if exactly this full snapshot was requested, so that no other plan is possible. */
+  /** True if the user requested exactly the plan's full snapshot, so that no other backups may be used instead. */
   isFixed: boolean;
   signal?: AbortSignal | undefined;
 }

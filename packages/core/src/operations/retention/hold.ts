@@ -9,15 +9,18 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 /** A hold, which protects objects from garbage collection, expires this long after its last renewal. */
 const TTL_MS = 300_000;
 /**
- * The number of times that a hold is renewed within its TTL. There are several renewals, so that the hold survives if one of them fails.
+ * The number of times that a hold (a temporary protection from garbage collection) is renewed within its TTL. There are several renewals,
+ * so that the hold survives if one of them fails.
  */
 const RENEWALS = 3;
 
 export interface HoldOptions {
   cluster: string;
-  /** The purpose of the hold, such as `restore` or `copy`. It is shown to users. */
+  /** Why the backups are being protected from garbage collection, such as `restore` or `copy`. It is shown to users. */
   purpose: string;
-  /** The full snapshot and the deltas up to `to` that are being read. If it is absent, the hold covers the whole repository. */
+  /**
+   * The backups to protect: a full snapshot, and its deltas up to the revision `to`. If this is absent, the whole repository is protected.
+   */
   chain?: { timeline: number; full: string; to: number };
   ttlMs?: number;
   now?: () => number;
@@ -25,7 +28,10 @@ export interface HoldOptions {
 
 export interface Hold extends AsyncDisposable {
   readonly key: string;
-  /** The reason why the hold could not be written. Only the grace period of garbage collection then protects the objects being read. */
+  /**
+   * The reason why the hold record could not be written. The objects being read are then protected only by the delay with which garbage
+   * collection deletes them.
+   */
   readonly problem: string | undefined;
 }
 
@@ -69,7 +75,7 @@ export async function holdObjects(store: ObjectStore, options: HoldOptions): Pro
     [Symbol.asyncDispose]: async () => {
       clearInterval(timer);
       await renewal;
-      // If the credentials do not permit the deletion, the hold simply expires.
+      // If the credentials do not permit deleting the hold record, it simply expires.
       await endRecord(store, key).catch(() => undefined);
     },
   };

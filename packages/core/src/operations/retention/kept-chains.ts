@@ -11,21 +11,25 @@ import { windowNeeds, type WindowNeed } from './window.ts';
 /** If no new backups arrive, the hourly, daily and other calendar rules treat time as stopped this long after the newest backup. */
 const CALENDAR_STOPS_MS = 86_400_000;
 
-/** What is kept of one timeline: its full snapshots with reasons, and the revisions whose deltas they need. */
+/**
+ * What retention keeps of one backup history (timeline): the full snapshots, each with a reason, and the revision ranges whose deltas are
+ * needed.
+ */
 export interface KeptChains {
   chains: readonly Chain[];
   fulls: ReadonlyMap<string, { code: RetentionCode; reason: string }>;
   /** The revision ranges after full snapshots whose deltas are kept, each with the reason. */
   spans: { first: number; last: number; code: RetentionCode; reason: string }[];
   window: WindowNeed | undefined;
-  /** True if a later timeline has a full snapshot, so that this timeline has ended. */
+  /** True if this backup history (timeline) has ended, because a later timeline has a full snapshot. */
   isClosed: boolean;
 }
 
 /**
- * Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need. A chain is a full snapshot
- * with the deltas that continue it. An interim full snapshot is an extra snapshot that was taken only to shorten a long chain. It does not
- * count towards the number of snapshots that the policy keeps.
+ * Selects, for each backup history (timeline), the full snapshots that retention keeps and the revisions whose deltas they need.
+ *
+ * In this file, a chain is a full snapshot with the deltas that continue it. An interim full snapshot is an extra snapshot that was taken
+ * only to shorten a long chain. It does not count towards the number of snapshots that the policy keeps.
  */
 export function keptChains(
   inventory: Inventory,
@@ -88,8 +92,9 @@ interface RequiredFulls {
 }
 
 /**
- * Maps each full snapshot to the hosts whose newest files are stored with it. Those snapshots are kept, because a host may be down for
- * longer than the retention period and would otherwise lose its last files.
+ * Finds the full snapshots with which each host's files (such as certificates) were most recently stored, and maps those snapshots to the
+ * hosts. These snapshots are kept. Otherwise a host that is down for longer than the retention period would lose the last backup of its
+ * files.
  */
 function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
   const newest = new Map(fulls.flatMap(({ key, hostFiles = [] }) => hostFiles.map(({ host }) => [host, key] as const)));
@@ -147,9 +152,9 @@ function keptOf(
 }
 
 /**
- * Returns the backup chain to keep so that a pinned revision stays restorable. The first choice is the chain of the full snapshot that the
- * pin names. The second is the nearest snapshot before the revision. The last is a later snapshot, from which a restore must remove the
- * newer revisions.
+ * Returns the full snapshot and deltas to keep so that a pinned (protected) revision stays restorable. The first choice is the full
+ * snapshot that the pin names. The second is the nearest snapshot before the revision. The last choice is a later snapshot, from which a
+ * restore must remove the newer revisions.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;
@@ -159,7 +164,7 @@ function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revisio
 
 /**
  * Returns the reference times for a retention plan. Ages are measured from the time of the newest backup, so that no backup expires while
- * no new backups arrive. The newest backup is always kept, so planning again after the deletions uses the same time.
+ * no new backups arrive. The newest backup is never deleted, so a new plan after the deletions has the same reference time.
  */
 export function clockOf({ timelines }: Inventory, nowMs: number): RetentionClock {
   const { fulls = [], deltas = [] } = timelines.findLast((timeline) => timeline.fulls.length > 0) ?? {};

@@ -6,9 +6,9 @@ import { firstEndingFrom, subtract, type Span } from '../../repository/planning/
 import type { RetentionDecision } from './retention-decision.ts';
 
 export interface RetentionLosses {
-  /** Revisions that were restorable before and are not afterwards, with their known times. */
+  /** The revision ranges that can be restored before the deletions but not after them, with their times where known. */
   lost: RestorableRange[];
-  /** What can be restored afterwards. */
+  /** The revision ranges that can still be restored after the deletions. */
   left: RestorableRange[];
 }
 

@@ -22,11 +22,11 @@ const SINGLE_CHECKS_MAX = 4 * READS_AHEAD;
 const RIVAL_WAIT = { everyMs: 100, timeoutMs: 3_000 };
 
 export interface PinOptions {
-  /** A recent listing, if the caller has one. */
+  /** A recent listing of the repository, if the caller has one. */
   inventory?: Inventory | undefined;
   cluster: string;
   target: RestoreTarget;
-  /** The plan for `target` in `inventory`, if the caller has already made it. Its warnings are passed on to the result. */
+  /** The restore plan for `target`, if the caller has already made one from `inventory`. Its warnings are passed on to the result. */
   plan?: RestorePlan;
   name?: string | undefined;
   /** Why the pin was created. It is shown to users. */
@@ -34,9 +34,9 @@ export interface PinOptions {
   /** The time at which the pin expires. Without it, the pin never expires. */
   untilMs?: number | undefined;
   nowMs: number;
-  /** 8 hex digits at the end of the id; default: random. */
+  /** The 8 hex digits at the end of the pin's ID. They are random by default. */
   tag?: string;
-  /** The whole id, for a pin that must be found without a listing. */
+  /** The complete ID of the pin. Set it for a pin that must later be found without listing the store. */
   id?: string;
   /**
    * Set if etcd-ops created the pin to protect the final state of a timeline (one history of the cluster). The value is the number of the
@@ -56,7 +56,7 @@ export interface PinOptions {
 
 export interface CreatedPin {
   record: PinRecord;
-  /** The objects that the pin keeps. */
+  /** The restore plan for the pinned point in time. The pin protects the plan's objects from deletion. */
   plan: RestorePlan;
   warnings: Warning[];
 }
@@ -148,8 +148,8 @@ export async function requireFreeName(
 }
 
 /**
- * Plans the restore of the same revision again, using only objects that still exist. Objects of the first plan may have been deleted while
- * the pin was being written.
+ * Plans the restore of the same revision again, using only objects that still exist. Garbage collection may have deleted objects of the
+ * first plan before the pin that protects them was written.
  */
 function planStillThere(inventory: Inventory, { full, revision, timeline }: RestorePlan): RestorePlan {
   const isThere = inventory.timelines.some(({ fulls }) => fulls.some(({ key }) => key === full.key));
@@ -165,8 +165,8 @@ function keysOf({ full, deltas }: RestorePlan): string[] {
 }
 
 /**
- * Returns true if all objects of a plan still exist in the store. For a long chain it returns false without checking, because listing the
- * repository is cheaper than one request per object.
+ * Returns true if all objects of a restore plan still exist in the store. If the plan has many deltas, it returns false without checking.
+ * The caller then lists the repository, which is cheaper than one request per object.
  */
 async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSignal | undefined): Promise<boolean> {
   const keys = [manifestKey(plan.full.key), ...keysOf(plan)];
@@ -180,7 +180,7 @@ interface RemovedPin {
 }
 
 /**
- * Removes a pin by its name, its ID, or the last part of its ID.
+ * Removes a pin (a record that protects a backup from deletion). The pin is identified by its name, its ID, or the last part of its ID.
  * @returns the pin's record, or undefined if the record was unreadable.
  * @throws EtcdOpsError STORE_NOT_FOUND, which lists the existing pins.
  */

@@ -32,23 +32,26 @@ export interface Cutoff {
   revision: number;
   /**
    * The cutoff as a time, if the user specified a time. A full snapshot from before this time is replaced even if it has exactly the
-   * cutoff's revision, because its encryption key may have been stolen.
+   * revision at the cutoff. The user may be erasing old backups because their encryption key was stolen.
    */
   timeMs?: number | undefined;
   /**
-   * The time by which the cluster had reached the cutoff revision. The new full snapshot must record this time, because the delta that
-   * contains the time will be deleted.
+   * The time by which the cluster had reached the revision at the cutoff. This time is currently stored in a delta that will be deleted, so
+   * the replacement full snapshot must record it.
    */
   reachedByMs?: number | undefined;
 }
 
-/** The plan for a cutoff. It MUST NOT be applied while `rebuild` or `trim` has entries, because it relies on the rewritten objects. */
+/**
+ * The plan for deleting all data from before a cutoff. `rebuild` and `trim` list objects that must be rewritten first, so the plan MUST NOT
+ * be applied while either has entries.
+ */
 export interface CutoffCollection extends Collection {
   /** The full snapshots to store, each made from `source` and the deltas up to `revision`. */
   rebuild: { source: FullEntry; revision: number; compactAt: number }[];
   /** The deltas that must be rewritten to begin at the revision after the cutoff. */
   trim: DeltaEntry[];
-  /** The pins that keep older data. */
+  /** The pins (protections from deletion) that keep data from before the cutoff. */
   pins: PinRecord[];
 }
 
@@ -70,7 +73,8 @@ export async function planCutoff(
   const listed: ObjectInfo[] = [];
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
   const [records, nowMs] = [recordsOf(inventory), now()];
-  // Check for temporarily unreadable full snapshots. Such a snapshot may be the only one from which the cutoff or a pin can be restored.
+  // Check for temporarily unreadable full snapshots. Such a snapshot may be the only one from which the oldest remaining state, or a pinned
+  // (protected) state, can be restored.
   for (const { timeline, revision } of [cutoff, ...livePins(records, nowMs).map(({ record }) => record)]) {
     requireAvailable(inventory, { kind: 'revision', timeline, revision });
   }
@@ -127,7 +131,10 @@ export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
   return isOfState && precedes(parsed, cutoff);
 }
 
-/** Returns the lowest revision that a timeline may keep. A later timeline may have inherited older history through a restore. */
+/**
+ * Returns the lowest revision that one backup history (timeline) may keep. Even a timeline that began after the cutoff may contain older
+ * revisions, because it was restored from an earlier one.
+ */
 function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): number {
   if (found.timeline <= timeline) return found.timeline === timeline ? revision : Infinity;
   const start = forkOriginOf(found)?.startsAt ?? found.record?.startedAtRevision ?? Infinity;
@@ -169,8 +176,8 @@ function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): strin
 }
 
 /**
- * Decides whether to keep or delete each object in the listing, including damaged and incomplete backups. The result is in the order that
- * `removeObjects` needs.
+ * Decides whether to keep or delete each object in the repository, including damaged and incomplete backups. The result is sorted in the
+ * order in which `removeObjects` must delete the objects.
  */
 function decide(
   { timelines, summaries = [] }: Inventory,
@@ -229,7 +236,10 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   };
 }
 
-/** Returns the inventory as it will be after the rewrites, for the preview of what stays restorable. */
+/**
+ * Returns the list of backups as it will be after the old data has been removed from the remaining objects. It is used to preview what
+ * stays restorable.
+ */
 function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff: Cutoff): Inventory {
   const fulls = rebuild.map(({ source, revision, compactAt }) => ({
     ...source,

@@ -11,8 +11,11 @@ import type { RetentionCode, RetentionDecision, ObjectDecision, RetentionPlan } 
 import type { RetentionOptions } from './retention-options.ts';
 
 /**
- * Decides which objects may be deleted, without side effects. The following are kept regardless of the rules: the newest chain, the last
- * verified chain, pinned states, what the point-in-time window needs, the newest files of each host, locked objects, and damaged objects.
+ * Decides which objects may be deleted, without side effects. The following are kept regardless of the retention rules:
+ * - the newest full snapshot and its deltas, and the most recently verified full snapshot and its deltas;
+ * - the backups that pins (protections from deletion) and the point-in-time recovery window need;
+ * - the newest files of each host;
+ * - locked objects and damaged objects.
  *
  * The plan is stable: after it is executed, a new plan for the same time deletes nothing more.
  */
@@ -171,6 +174,6 @@ function allDeltas(timelines: readonly TimelineInventory[]): DeltaEntry[] {
 export function decideFull(full: FullEntry, code: RetentionCode, reason: string): RetentionDecision {
   const files = full.hostFiles ?? [];
   const bytes = files.reduce((sum, one) => sum + one.bytes, full.bytes);
-  // The host files are deleted before the snapshot, so that they never exist without it.
+  // The host files are deleted before their full snapshot, so that they never exist without the snapshot.
   return { keys: [manifestKey(full.key), ...files.map(({ key }) => key), full.key], kind: 'full', bytes, code, reason };
 }

@@ -5,7 +5,7 @@
 export type RetentionRule =
   /** Keeps all full snapshots, and never deletes anything. */
   | { kind: 'always' }
-  /** Keeps the newest `count` snapshots, ordered by timeline and revision, so that no clock affects the result. */
+  /** Keeps the newest `count` snapshots. They are ordered by their history (timeline) and revision, so that a wrong clock has no effect. */
   | { kind: 'last'; count: number }
   /**
    * Keeps the newest snapshot in each of the last `count` hours, days, weeks, months or years that have a snapshot. Weeks begin on Monday.
@@ -32,8 +32,8 @@ export interface RetentionPolicy {
    * Which deltas are kept:
    * - `with-base`: a delta is kept as long as a kept full snapshot can use it, so every point in time since the oldest snapshot stays
    *   restorable.
-   * - `newest-chain`: only the newest full snapshot keeps its deltas, so an older point in time is restorable only if a snapshot contains
-   *   it.
+   * - `newest-chain`: only the deltas after the newest full snapshot are kept. An older point in time is then restorable only if it is
+   *   contained in a full snapshot.
    */
   deltaRetention: DeltaRetention;
   /**
@@ -61,7 +61,7 @@ export interface PolicySettings {
   keepYearly?: number;
   keepWithinMs?: number;
   pointInTimeWindowMs?: number;
-  /** Default: `newest-chain` with a window, otherwise `with-base`. */
+  /** The default is `newest-chain` if a point-in-time recovery window is set, and otherwise `with-base`. */
   deltaRetention?: DeltaRetention;
   timeZone?: string;
 }

@@ -11,7 +11,7 @@ const REFUSED_IN_A_ROW_MAX = 5;
 
 export interface RemoveObjectsOptions {
   signal?: AbortSignal | undefined;
-  /** Called when all objects of a decision are gone. */
+  /** Called when all objects that one `RetentionDecision` covers have been deleted. */
   onRemoved?: ((decision: RetentionDecision) => void) | undefined;
 }
 
@@ -93,7 +93,10 @@ async function hasOtherHalf(store: ObjectStore, key: string): Promise<boolean> {
   return (await store.stat(parsed.kind === 'full' ? manifestKey(key) : parsed.fullKey)) !== undefined;
 }
 
-/** Checks whether the full snapshot of these host files exists. A copy may have brought it back since the plan was made. */
+/**
+ * Checks whether the full snapshot that these host files belong to exists. `etcd-ops copy` may have brought it back since the deletion was
+ * planned.
+ */
 async function hasFull(store: ObjectStore, facts: HostFilesKeyFacts): Promise<boolean> {
   const { folder, full } = hostFilesFolder(facts);
   for await (const { key } of store.list(folder, { after: folder + full })) {

@@ -26,9 +26,9 @@ export interface StageOptions {
 
 /** The planned deletions, sorted by what this run may do with them. Each decision is in exactly one of these lists. */
 export interface RemovalStage {
-  /** The objects that are not marked yet. */
+  /** The objects that have not yet been marked for deletion. */
   mark: RetentionDecision[];
-  /** The objects that are marked, but whose grace period has not passed. */
+  /** The objects that are marked for deletion, but whose grace period has not passed. */
   waiting: { decision: RetentionDecision; dueMs: number }[];
   /** The objects that a reader is using. */
   held: { decision: RetentionDecision; hold: HoldRecord }[];
@@ -126,8 +126,8 @@ function isHeld({ keys }: RetentionDecision, { chain }: HoldRecord): boolean {
 }
 
 /**
- * Returns whether an object is protected by a hold (a record that delays deletions) on a backup chain. The hold protects all deltas and
- * lease objects after the chain's full snapshot, because the reader may choose any of them.
+ * Returns whether an object is protected by a hold (a record that delays deletions) that names a full snapshot. Such a hold also protects
+ * all deltas and lease objects after that snapshot, because a restore may choose any of them.
  */
 function isOfChain(parsed: ParsedKey | undefined, chain: NonNullable<HoldRecord['chain']>): boolean {
   const full = parseObjectKey(chain.full);

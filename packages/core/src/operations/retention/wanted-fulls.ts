@@ -8,9 +8,9 @@ interface DatedFull {
   reachedMs: number;
 }
 
-/** The times that a plan uses. */
+/** The reference times against which a retention plan evaluates its rules. */
 export interface RetentionClock {
-  /** Current time by the planner's clock. */
+  /** The current time, by the clock of the host that makes the retention plan. */
   nowMs: number;
   /** The time from which the ages of backups are measured, which is the time of the newest backup. */
   agingMs: number;

@@ -3,15 +3,15 @@ import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
-/** The backups of one timeline that must be kept for the point-in-time window. */
+/** The backups of one history (timeline) that must be kept for the point-in-time recovery window. */
 export interface WindowNeed {
-  /** Every restorable revision from here on must stay restorable. */
+  /** Every revision at or above this one that is restorable now must stay restorable. */
   from: number;
   /** The keys of the full snapshots that are kept for the window. */
   fulls: Set<string>;
   /**
    * The ranges of restorable revisions at or above `from`. Every delta that contains one of these revisions is kept, because a restore
-   * needs its rows or its recorded times.
+   * needs its changes or its recorded times.
    */
   restorable: { first: number; last: number }[];
   /** Revision ranges before the window whose deltas are kept, because they connect an older full snapshot to the start of the window. */
@@ -19,9 +19,9 @@ export interface WindowNeed {
 }
 
 /**
- * The number of spans into which the point-in-time window is divided. The first full snapshot of each span is kept, even if the retention
- * rules would delete it. This keeps backup chains short, so that deltas can be deleted once they leave the window. If only one snapshot at
- * the start of the window were kept, all deltas after it would be needed forever.
+ * The number of equal time spans into which the point-in-time recovery window is divided. The first full snapshot of each span is kept,
+ * even if the retention rules would delete it. A restore can then start from a recent snapshot, so deltas can be deleted once they leave
+ * the window. If only one snapshot at the start of the window were kept, all deltas after it would be needed forever.
  */
 const SPANS = 8;
 
@@ -33,11 +33,11 @@ interface Point {
 }
 
 /**
- * Selects what must be kept so that every revision and every point in time since the start of the window can be restored. A restore to a
+ * Selects the backups to keep so that every revision and every time in the point-in-time recovery window can be restored. A restore to a
  * time uses the newest revision that certainly existed at that time, so the last known state before the window is needed too.
- * @param chainsOf The chains of each timeline of the inventory, in order.
+ * @param chainsOf For each backup history (timeline) in the inventory, its full snapshots with their deltas, in order.
  * @param startMs The start of the window. It is compared with each object's own time.
- * @returns the needs by timeline. A timeline that ended and was replaced before the window has no entry.
+ * @returns the backups to keep, by timeline. A timeline that ended and was replaced before the window has no entry.
  */
 export function windowNeeds(
   inventory: Inventory,
@@ -98,7 +98,10 @@ function bordersOf(
   return { ...(entry === undefined ? {} : { entry }), ...(before === undefined ? {} : { before }) };
 }
 
-/** Returns the revision at which the window begins, or Infinity if it is empty. Revisions of unknown age count as inside it. */
+/**
+ * Returns the revision at which the point-in-time recovery window begins, or Infinity if the window is empty. Revisions of unknown age
+ * count as inside the window.
+ */
 function beginOf(entry: Point | undefined, before: Point | undefined): number {
   if (before === undefined) return entry === undefined ? Infinity : 0;
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);
@@ -161,9 +164,10 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
 }
 
 /**
- * Returns the lowest restorable revision at or above `revision`, and the best chain to restore it from. The chain of the nearest earlier or
- * equal full snapshot is preferred, because it also has the right leases. Otherwise a later full snapshot is used, from which a restore
- * removes the newer rows (`cut`). `cursor` keeps the positions in both lists between calls, so the calls must have ascending revisions.
+ * Returns the lowest restorable revision at or above `revision`, and the best chain (a full snapshot with its deltas) to restore it from.
+ * The nearest full snapshot at or before that revision is preferred, because it also gives the right leases. Otherwise a later full
+ * snapshot is used, from which a restore removes the newer revisions (`cut`). `cursor` remembers the search position between calls, so the
+ * calls must have ascending revisions.
  */
 function nextRestorable(
   byFrom: readonly Chain[],

@@ -48,7 +48,7 @@ export class V2Tree {
     return tree;
   }
 
-  /** Advances the index for etcd's writes to its internal part of the store. */
+  /** Advances the v2 index without changing any key. This accounts for etcd's own writes to the internal part of the v2 store. */
   skip(writes: number): void {
     this.#index += writes;
   }

@@ -7,7 +7,7 @@ import type { ExpectedHash } from './hash-comparison.ts';
 import type { ChainTarget } from './verify-scope.ts';
 
 export interface WitnessOptions {
-  /** The maximum number of recorded hashes to compare with each chain. Each one costs a pass over the rows. */
+  /** The maximum number of hashes recorded from etcd to compare in each test restore. Each comparison reads the restored database once. */
   witnessesMax: number;
   signal?: AbortSignal | undefined;
 }
@@ -30,7 +30,10 @@ export class ChainWitnesses {
     return new ChainWitnesses(store, await listWitnesses(store, cluster, { signal }));
   }
 
-  /** Returns the newest recorded hashes that the chain covers, at most one per revision, from any member. */
+  /**
+   * Returns the newest recorded hashes whose revisions can be restored from this full snapshot and its deltas. They may come from any
+   * member, and there is at most one per revision.
+   */
   async of({ full, to }: ChainTarget, { witnessesMax, signal }: WitnessOptions): Promise<ExpectedHash[]> {
     const candidates = this.#entries.filter(({ timeline, revision }) => {
       return timeline === full.timeline && revision <= to && revision >= full.manifest.compactRevision;

@@ -28,7 +28,7 @@ export interface CheckDeltaOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The digest that another object recorded for the rows of a revision. */
+/** The digest of one revision's puts and deletes, as recorded by another backup object. */
 export interface DigestClaim {
   revision: number;
   /**
@@ -36,22 +36,22 @@ export interface DigestClaim {
    * both forms.
    */
   digest: string;
-  /** The object that recorded it. */
+  /** The key of the backup object that recorded the digest. */
   key: string;
 }
 
 export interface CheckedDelta {
   lastRevisionDigest: string;
   clusterId: bigint;
-  /** The recorded digests that do not match the delta's rows. */
+  /** The digests that other objects recorded, and that do not match this delta's changes. */
   contradicted: DigestClaim[];
-  /** The digests of the delta's rows for the shared revisions. */
+  /** The digests of this delta's changes in the revision ranges that other deltas also contain. */
   shared: { span: RevisionSpan; digest: string }[];
 }
 
 /**
- * Reads and verifies a whole delta: its checksums, every block, the order of its rows, and its totals, leases and times. It also computes
- * the digests of the revisions that the delta shares with other deltas.
+ * Reads and verifies a whole delta: its checksums, every block, the order of its revisions, and its totals, leases and times. It also
+ * computes the digests of the revisions that the delta shares with other deltas.
  * @throws DamagedObjectError naming the delta.
  */
 export async function checkDeltaObject(options: CheckDeltaOptions): Promise<CheckedDelta> {

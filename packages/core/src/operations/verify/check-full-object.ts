@@ -27,8 +27,8 @@ export interface CheckFullOptions {
 }
 
 /**
- * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every row, and the values in its manifest. Returns the
- * database file, so that a test restore need not fetch it again.
+ * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every key version, and the values in its manifest.
+ * Returns the database file, so that a test restore need not fetch it again.
  * @throws DamagedObjectError naming the snapshot.
  */
 export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {
@@ -100,7 +100,8 @@ async function checkDatabase(path: string, full: FullEntry, signal: AbortSignal 
   for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
     for (let entry = 0; entry < leaf.count; entry++) {
       rowMain(leaf, entry);
-      // Parses the fields of the value, which detects an invalid KeyValue. A row of --bump-revision has no value.
+      // The result is not needed. Reading the lease parses all fields of the value, and so detects an invalid KeyValue. The placeholder
+      // entry that `--bump-revision` writes has no value to parse.
       if (!isTombstoneRow(leaf, entry) && leaf.valueLength(entry) > 0) leaseOfRow(leaf, entry);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();

@@ -6,7 +6,7 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { rowMain } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 
-/** The first row in which a database file and the preceding deltas differ. */
+/** The first key version (row) in which a database file differs from the deltas that precede it. */
 export interface RowDifference {
   revision: Revision;
   /** Describes the difference for users, from the perspective of the database file. */
@@ -18,13 +18,14 @@ export interface RowRange {
   after: Revision;
   /** The last revision to compare. */
   upTo: Revision;
-  /** The file's compact revision. Compaction may have removed rows at or below this revision, but it never changes a row. */
+  /** The file's compact revision. Compaction may have removed key versions at or below this revision, but it never modifies one. */
   compactRevision: Revision;
 }
 
 /**
- * Compares the rows of a database file with the same rows in deltas, byte for byte. Both store the rows contiguously, so many consecutive
- * rows can be compared in one operation. The file must have no other reader meanwhile.
+ * Compares the key versions (rows) in a database file with the same versions in deltas, byte for byte. Both formats store the rows
+ * contiguously, so many consecutive rows can be compared in one operation. Nothing else may read from this `BoltFile` during the
+ * comparison.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED
  */
 export class RowComparison {
@@ -44,7 +45,10 @@ export class RowComparison {
     this.#nextLeaf();
   }
 
-  /** Compares the rows [from, to) of the next block. Blocks MUST arrive in order and without a gap. Returns false after a difference. */
+  /**
+   * Compares the changes with the indexes [from, to) in the next block of a delta. Blocks MUST arrive in order and without a gap. Returns
+   * false once a difference has been found.
+   */
   compare(block: RowBlock, from: number, to: number): boolean {
     let row = from;
     while (row < to && this.difference === undefined) {
@@ -55,7 +59,7 @@ export class RowComparison {
     return this.difference === undefined;
   }
 
-  /** Checks that the file has no further rows in the compared range. Call it after the last block. */
+  /** Checks that the database file has no additional key versions in the compared range. Call this after the last block of the deltas. */
   finish(): void {
     if (this.difference !== undefined || this.#leaf === undefined) return;
     const revision = rowMain(this.#leaf, this.#entry);
@@ -67,7 +71,10 @@ export class RowComparison {
     return block.main(row) <= this.#range.compactRevision;
   }
 
-  /** Compares as many rows at once as the leaf and the block both contain; compares single rows only to locate a difference. */
+  /**
+   * Compares, in one operation, as many key versions (rows) as the current bbolt leaf and the delta's block both have left. Single rows are
+   * compared only to locate a difference.
+   */
   #compareRun(block: RowBlock, row: number, to: number): number {
     const leaf = this.#leaf;
     if (leaf === undefined || !leaf.contiguous) return this.#compareOne(block, row);
@@ -88,7 +95,7 @@ export class RowComparison {
     return row + count;
   }
 
-  /** Returns the next row to compare. */
+  /** Compares a single key version (row) of the delta with the database file. Returns the index of the next row to compare. */
   #compareOne(block: RowBlock, row: number): number {
     const { data, offsets } = block;
     const start = offsets[row]!;
@@ -104,7 +111,7 @@ export class RowComparison {
       this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
       return row;
     }
-    // Above the compact revision no row may be missing; below it, compaction may have removed the row.
+    // The database file is missing this key version. That is allowed only if a compaction may have removed it.
     if (!this.#isCompacted(block, row)) {
       this.difference = { revision: block.main(row), rule: `the full does not have row ${sub} of the deltas` };
     }
@@ -128,7 +135,7 @@ export class RowComparison {
     this.difference = { revision: block.main(row), rule };
   }
 
-  /** The sub revision of the file's current row. */
+  /** Returns the sub-revision of the database entry that is being compared. */
   #sub(): number {
     return readMain(this.#leaf!.buffer, this.#leaf!.keyOffset(this.#entry) + 9);
   }
@@ -146,15 +153,15 @@ export class RowComparison {
 }
 
 /**
- * Returns whether a bbolt leaf and a delta block divide their bytes into rows at the same offsets. Only then do equal bytes mean equal
- * rows.
+ * Returns whether the entries in a bbolt leaf and in a delta's block begin and end at the same offsets. Only then do equal bytes mean equal
+ * entries.
  */
 function hasSameBorders(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {
     if (leaf.keyOffset(entry + index) - block.offsets[row + index]! !== shift) return false;
-    // Equal bytes are not enough. A `t` at the same position may be the tombstone marker of the row key on one side, and the first byte of
-    // the value on the other side.
+    // Equal bytes are not enough. The same byte `t` could be the tombstone marker at the end of the bbolt key in one of the two entries,
+    // and the first byte of the value in the other.
     if (leaf.keyLength(entry + index) > REVISION_KEY_BYTES !== block.isTombstone(row + index)) return false;
   }
   return true;

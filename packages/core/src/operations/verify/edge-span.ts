@@ -3,13 +3,13 @@ import type { FullManifest } from '../../repository/full-manifest.ts';
 import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 
-/** Revisions `from` to `to`, both inclusive, that the deltas of a timeline cover without a gap. */
+/** A range of revisions, from `from` to `to` inclusive, that deltas cover without a gap. */
 export interface RevisionSpan {
   from: number;
   to: number;
 }
 
-/** The information about a timeline that `edgeSpans` needs. */
+/** The parts of one backup history (timeline) that `edgeSpans` needs. */
 export interface EdgeTimeline {
   fulls: readonly { revision: number; manifest: Pick<FullManifest, 'cause'> }[];
   /** The deltas, sorted by their first revision. */
@@ -22,8 +22,8 @@ export interface EdgeTimeline {
  * have gaps.
  *
  * `settledTo` is the last revision for which earlier consistency checks have a result. If it is 0, the ranges begin after the previous
- * snapshot that was taken from the cluster. A snapshot that was built from these same deltas is ignored, because it cannot confirm that the
- * deltas are correct.
+ * snapshot that was taken from etcd. Snapshots that etcd-ops built from deltas are skipped in that search, because they cannot confirm that
+ * those deltas are correct.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

@@ -34,8 +34,8 @@ export function unusableReason(
 }
 
 /**
- * Compares a hash with the rows of a restored database. A hash that does not apply gives the outcome `unusable`, which does not mean that
- * the rows are wrong. Source of the rule for a database without keys: formats/mvcc/superseded-rows.ts.
+ * Compares an expected HashKV result with the hash of a restored database. If the two cannot be compared, the outcome is `unusable`, which
+ * does not mean that the database is wrong. formats/mvcc/superseded-rows.ts explains how etcd hashes a database without keys.
  */
 export async function compareHash(
   file: BoltFile,
@@ -64,8 +64,8 @@ export async function compareHash(
 }
 
 /**
- * Computes the HashKV of a full snapshot at its last revision, for comparison with the chain before it. `compactRevision` must be at least
- * the snapshot's own.
+ * Computes the HashKV of a full snapshot at its last revision, for comparison with a restore from the backups before that snapshot.
+ * `compactRevision` must not be below the snapshot's own compact revision.
  */
 export async function hashOfFull(
   path: string,

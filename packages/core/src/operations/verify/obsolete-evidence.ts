@@ -9,7 +9,10 @@ import type { ProofEntry, WitnessEntry } from '../../repository/keys/evidence-ke
 import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/keys/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** The maximum number of recorded hashes per timeline. With one hash every five minutes, this covers the last month. */
+/**
+ * The maximum number of hashes recorded from etcd that are kept for each backup history (timeline). With one hash every five minutes, this
+ * covers the last month.
+ */
 const WITNESSES_MAX = 10_000;
 /**
  * The number of verification results to keep for later investigation, for each full snapshot and each kind of verification. Conclusive and
@@ -17,8 +20,8 @@ const WITNESSES_MAX = 10_000;
  */
 const PROOFS_MAX = 5;
 /**
- * The maximum number of timelines to check. A limit is needed because each deleted timeline costs a request, and a stray object with a very
- * high timeline number would cause very many requests.
+ * The maximum number of backup histories (timelines) to check. Each timeline number up to the highest one costs a request, even if that
+ * timeline was deleted. Without a limit, one stray object with a very high timeline number would cause a huge number of requests.
  */
 const TIMELINES_MAX = 1_000;
 
@@ -57,7 +60,7 @@ export function obsoleteEvidence(
     });
   const oldWitnesses = [...Map.groupBy(witnesses, ({ timeline }) => timeline)].flatMap(([timeline, entries]) => {
     const fulls = timelines.get(timeline)?.fulls ?? [];
-    // The newest timeline may still be waiting for its first full snapshot.
+    // The newest backup history (timeline) may still be waiting for its first full snapshot, so none of its records are obsolete yet.
     if (fulls.length === 0 && timeline >= newest) return [];
     const lowest = Math.min(...fulls.map(lowestRevision));
     const useful = entries.filter(({ revision }) => revision >= lowest).slice(-WITNESSES_MAX);
@@ -90,7 +93,7 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
 }
 
 /**
- * Removes the obsolete records, except those that are still locked; returns their number.
+ * Deletes the auxiliary records that `obsoleteEvidence` selects, except those under an object lock. Returns how many were deleted.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function removeObsoleteEvidence(
@@ -99,9 +102,10 @@ export async function removeObsoleteEvidence(
   options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
   const { cluster, timelines, unavailable } = inventory;
-  // Delete nothing while a full snapshot is temporarily unreadable, because its records would wrongly look obsolete.
+  // Delete nothing while a full snapshot is temporarily unreadable. The records that belong to that snapshot would wrongly look obsolete.
   if (unavailable !== undefined) return 0;
-  // Go through all timeline numbers, because the inventory omits a timeline that has only `facts` objects left.
+  // Go through the numbers of all backup histories (timelines), and not only those in the inventory. The inventory omits a timeline whose
+  // backups are all deleted, although its `facts` objects (samples of the database size) may remain.
   const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);
   const folders = new Set([...numbers, ...timelines.map(({ timeline }) => timeline)]);
   const [proofs, witnesses, facts] = await Promise.all([

@@ -27,7 +27,7 @@ export interface ProveChainOptions {
   timeline: TimelineInventory;
   /** Keys to decrypt objects; without them, encrypted objects are not read. */
   identities?: Identities | undefined;
-  /** The full snapshot at the start of the chain. */
+  /** The full snapshot from which the test restore starts. */
   full: FullEntry;
   /** The last revision to restore: the revision of the full snapshot, or one that its deltas reach. */
   to: number;
@@ -37,8 +37,8 @@ export interface ProveChainOptions {
    */
   fulls?: readonly FullEntry[];
   /**
-   * The hashes of those snapshots in `fulls` that were already read. `comparedCompaction` gives the compact revision at which they must be
-   * computed.
+   * The HashKV results for those snapshots in `fulls` that the caller has already read. Each must have been computed at the compact
+   * revision that `comparedCompaction` returns.
    */
   hashesOfFulls?: readonly ExpectedHash[] | undefined;
   /**
@@ -58,13 +58,13 @@ export interface ProveChainOptions {
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** Name of the placeholder member for the restore. No etcd is started, because HashKV depends only on the rows. */
+/** The name of a placeholder member for the test restore. No etcd is started, because HashKV can be computed from the database file. */
 const MEMBER = 'proof';
 const CLUSTER = [{ name: MEMBER, peerUrls: ['http://localhost:2380'] }];
 
 /**
- * Runs a test restore of a chain. It restores the chain into a temporary directory, checks the structure of the result, and compares its
- * HashKV with later full snapshots and with hashes recorded from etcd.
+ * Runs a test restore of a chain (a full snapshot and its deltas). It restores the chain into a temporary directory, and checks the
+ * structure of the result. It then compares the result's HashKV with later full snapshots, and with hashes recorded from etcd.
  *
  * A mismatch or a failed restore gives the verdict `failed`, not an error. The verdict is `open` (inconclusive) if there is no hash to
  * compare, or no key to decrypt an object. The test needs disk space for the database, or for the largest compared snapshot if that is
@@ -128,7 +128,7 @@ async function rebuildAndCompare(
   options: ProveChainOptions,
 ): Promise<ChainOutcome> {
   const { store, full, to, identities, unpacked, signal, onProgress } = options;
-  // The later snapshots are hashed first, so that their temporary files are deleted before the chain is restored.
+  // Hash the later snapshots first, so that their temporary files are already deleted when the test restore needs the disk space.
   const { usable, unusable } = await expectedHashes(scratch, options);
   const dataDir = join(scratch, 'restored');
   const elapsedMs = startWorkTimer();
@@ -159,7 +159,7 @@ async function rebuildAndCompare(
   return { ...judge(comparisons, to), comparisons, report, restoreMs };
 }
 
-/** Returns the hashes to compare with the chain. Snapshots that cannot be compared are not read. */
+/** Returns the hashes with which the restored database is compared. Snapshots that cannot be compared with it are not read. */
 async function expectedHashes(
   scratch: string,
   options: ProveChainOptions,

@@ -39,16 +39,17 @@ export interface ProveEdgeOptions {
   onBytes?: (bytes: number) => void;
 }
 
-/** Turns off CRCs, which would only cost time, because the rows are compared byte for byte. */
+/** Turns off the CRC checks of deltas. They would only cost time, because the deltas are compared with the full snapshot byte for byte. */
 const WITHOUT_CRC = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
 
 /**
- * Runs the consistency check, which compares a full snapshot with the deltas before it. Both must have the same rows, byte for byte. At or
- * below the snapshot's compact revision, the remaining rows must be a subset of those in the deltas. Each delta is read once.
+ * Runs the consistency check, which compares a full snapshot with the deltas before it. Both must have the same key versions, byte for
+ * byte. At or below the snapshot's compact revision, versions may be missing from the snapshot, but the remaining ones must be in the
+ * deltas. Each delta is read once.
  *
- * A mismatch is reported as the record's verdict, not as an error. If a delta cannot be read on this host, the verdict is `open`
- * (inconclusive).
+ * A mismatch is reported as the verdict in the returned record, not as an error. If a delta cannot be read on this host, the verdict is
+ * `open` (inconclusive).
  *
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for damage to the snapshot itself.
  */
@@ -81,9 +82,9 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 }
 
 /**
- * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared, because
- * they may come from an etcd that had restarted empty. Those deltas can be in the same timeline, because a restore that bumps the revision
- * does not start a new timeline.
+ * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared with the
+ * snapshot, because they may come from an etcd that had lost its data and restarted empty. Such deltas can be in the same backup history
+ * (timeline) as the snapshot, because a restore that bumps the revision does not start a new timeline.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
@@ -126,7 +127,7 @@ async function compareSpans(
   }
 }
 
-/** Compares one range of revisions, and returns an outcome only if they differ. */
+/** Compares the full snapshot with the deltas for one range of revisions. Returns a result only if they differ. */
 async function compareSpan(
   span: RevisionSpan,
   tally: EdgeTally,
@@ -144,8 +145,8 @@ async function compareSpan(
     deltas,
     spoolDir,
     identities,
-    // Skip the SHA-256 of the deltas, because comparing every row with the full snapshot is a stronger check. A delta's checksums are
-    // verified only if a row differs.
+    // Skip the SHA-256 of the deltas, because comparing every change with the full snapshot is a stronger check. A delta's checksums are
+    // verified only if the comparison finds a difference.
     sha256: 'none',
     signal,
     onBytes: (bytes) => options.onBytes?.(bytesBefore + bytes),

@@ -19,8 +19,8 @@ export interface RehearsedRestore extends Pick<
 }
 
 /**
- * Runs a boot test: restores, starts an etcd on the result and writes to it. The caller supplies it, because this package cannot run or
- * contact etcd.
+ * The interface for a boot test, which restores a backup, starts an etcd on the result, and writes to that etcd. The caller supplies the
+ * implementation, because this package cannot run or contact etcd.
  */
 export interface Rehearsal {
   /**
@@ -35,7 +35,7 @@ export interface Rehearsal {
 
 /**
  * Plans the restore of the newest state that `verify` covers. `proveOutcome` then checks whether that restore gives a usable database. The
- * result of that check is stored in the verification record of the chain `target`.
+ * returned `target` identifies the full snapshot and deltas in whose verification record the result of that check is stored.
  */
 export function planOutcome(
   inventory: Inventory,
@@ -46,7 +46,7 @@ export function planOutcome(
   const own = targets.filter(({ full }) => full.timeline === timeline);
   const revision = scope.kind === 'revision' ? scope.revision : Math.max(...own.map(({ to }) => to));
   const restoreTo: RestoreTarget = { kind: 'revision', revision, timeline };
-  // If the scope names a snapshot, the plan starts from it even if a later full snapshot is nearer.
+  // If the user asked to verify one snapshot, the restore starts from that snapshot, even if a later one is nearer to the revision.
   const timelines = scope.kind === 'snapshot' ? [{ ...own[0]!.timeline, fulls: [own[0]!.full] }] : inventory.timelines;
   const plan = planRestore({ ...inventory, timelines }, restoreTo);
   return { plan, target: own.find(({ full }) => full.key === plan.full.key) ?? own.at(-1)! };

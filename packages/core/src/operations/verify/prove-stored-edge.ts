@@ -34,8 +34,8 @@ export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<
 }
 
 /**
- * Lists the backups of the timeline without reading any manifest, because the object names already show which revisions they cover.
- * `fullKeys` has the keys of the earlier full snapshots in ascending order.
+ * Lists the backups in the new snapshot's history (timeline). No manifest is read, because the object names already show which revisions
+ * they cover. `fullKeys` has the keys of the earlier full snapshots in ascending order.
  */
 async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Promise<{
   fullKeys: string[];

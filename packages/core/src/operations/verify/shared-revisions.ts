@@ -4,14 +4,14 @@ import type { RevisionSpan } from './edge-span.ts';
 
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
-/** Two deltas that cover the same revisions, but contain different rows for them. */
+/** Two deltas that cover the same revisions, but contain different changes for them. */
 export interface Disagreement<Entry> {
   one: Entry;
   other: Entry;
   span: RevisionSpan;
 }
 
-/** A timeline that is split into spans at the start and the end of every delta. */
+/** The revisions of one backup history (timeline), split into ranges at the start and the end of every delta. */
 interface Cuts {
   /** The revisions at which the timeline is split, in ascending order. */
   revisions: number[];
@@ -20,9 +20,12 @@ interface Cuts {
 }
 
 /**
- * Finds the pairs of deltas that `findDivergence` must compare, while reading each delta only once. Unlike a restore, a verification also
- * compares a merged delta with its inputs, which are too many to compare in pairs. The caller reads the deltas in any order, and passes a
- * digest of each span from `spansOf` to `compare`. Only one digest per span is kept.
+ * Finds overlapping deltas that disagree, so that the caller can pass them to `findDivergence`. Each delta has to be read only once. This
+ * matters because a verification, unlike a restore, also compares a merged delta with all the small deltas that it replaces. Those are too
+ * many to compare in pairs.
+ *
+ * The caller reads the deltas in any order. For each revision range that `spansOf` yields, it passes the delta's digest to `compare`. Only
+ * one digest per range is kept.
  */
 export class SharedRevisions<Entry extends DeltaRange> {
   readonly #cuts: Map<number, Cuts>;
@@ -42,7 +45,7 @@ export class SharedRevisions<Entry extends DeltaRange> {
     }
   }
 
-  /** Records the digest of a delta for one of its spans; returns a disagreement if another delta has a different one. */
+  /** Records a delta's digest for one revision range. Returns a `Disagreement` if another delta has a different digest for that range. */
   compare(entry: Entry, span: RevisionSpan, digest: string): Disagreement<Entry> | undefined {
     const place = `${entry.timeline}/${span.from}`;
     const known = this.#known.get(place);
@@ -63,7 +66,7 @@ function cutsOf(deltas: readonly DeltaRange[]): Cuts {
   return { revisions, holders };
 }
 
-/** Index of a revision that is in the list. */
+/** Returns the index of `wanted` in the sorted list `revisions`, which must contain it. */
 function indexOf(revisions: readonly number[], wanted: number): number {
   return firstIndex(revisions.length - 1, (index) => revisions[index]! >= wanted);
 }

@@ -29,18 +29,18 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 
 // Verifies the backups in a repository. There are three depths, and each includes the ones before it:
 //
-// 1. `quick`: listing-findings.ts checks names, sizes and chains.
+// 1. `quick`: listing-findings.ts checks the names and sizes of the objects, and the chains (each full snapshot with its deltas).
 // 2. `read`: check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts selects the overlapping deltas that
 //    `findDivergence` compares.
 // 3. `prove`: prove-chain.ts runs a test restore of each chain, and compares its HashKV with later full snapshots and with hashes recorded
 //    from etcd. This finds anything that would break a restore, and also an intact chain whose data differs from the cluster's.
 //    prove-outcome.ts then compares the newest state with the quota, to find a database that is correct but would refuse writes.
 //
-// A full snapshot is read directly before the test restore of its chain, so that all steps use the same unpacked file.
+// Each full snapshot is verified immediately before it is test-restored, so that it has to be unpacked only once.
 //
-// In addition, the uploader runs a consistency check (prove-edge.ts) for each new full snapshot. It compares the snapshot with the deltas
-// before it, row by row, and so finds wrong deltas, a snapshot of a corrupt member, and an undetected diverged history. After a mismatch,
-// repository/proofs/proof-doubts.ts decides which backups are not trusted.
+// In addition, the uploader runs a consistency check (prove-edge.ts) for each new full snapshot. It compares every key version in the
+// snapshot with the deltas before it. This finds wrong deltas, a snapshot of a corrupt member, and a diverged history that had gone
+// unnoticed. After a mismatch, repository/proofs/proof-doubts.ts decides which backups are not trusted.
 //
 // In the code, the record of a test restore or consistency check is a `proof`, and its verdict is `open` if nothing could be compared. A
 // `witness` is a hash that a member reported for one revision, which the maintainer records after compactions. A hash that cannot be
@@ -64,13 +64,13 @@ export interface VerifyOptions {
   /** The temporary directory for test restores, and for copies of remote, compressed or encrypted objects. */
   scratchDir: string;
   scratchBytesMax?: number | undefined;
-  /** Current hashes from the running cluster. They are compared with every chain to which they apply. */
+  /** Current HashKV results from the running cluster. Each is compared with every test restore that covers its revision. */
   clusterHashes?: readonly ExpectedHash[];
-  /** The number of recorded hashes to compare with each chain; default: 3. */
+  /** The number of hashes recorded from etcd to compare in each test restore. The default is 3. */
   witnessesMax?: number | undefined;
   /**
-   * For the depth `prove`, runs a boot test on the last state in the scope. Without this option, only the size of the restored database is
-   * checked.
+   * Runs a boot test, which starts an etcd on the newest of the verified states. It applies only to the depth `prove`. Without this option,
+   * only the size of the restored database is checked.
    */
   rehearse?: Rehearsal | undefined;
   /** The quota with which the restored database is compared, instead of the recorded quota. */
@@ -79,7 +79,10 @@ export interface VerifyOptions {
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
   onFinding?: ((finding: Finding) => void) | undefined;
-  /** Stores the result of each test restore when it is complete. Without this callback, only damage to the newest chain is recorded. */
+  /**
+   * Stores the result of each test restore when it is complete. Without this callback, a result is stored only if it shows damage to the
+   * newest full snapshot or its deltas.
+   */
   onProof?: ((record: ProofRecord) => Promise<void>) | undefined;
 }
 
@@ -88,7 +91,7 @@ const WITNESSES_DEFAULT = 3;
 const DELTAS_PARALLEL = 4;
 /** The memory limit for each delta that is read in parallel. */
 const DELTA_BYTES_MAX = 4 * 1024 * 1024;
-/** Deltas up to this size never need the spool, and many of them fit in memory at once. */
+/** Deltas up to this size are read without a temporary file, and many of them fit in memory at once. */
 const SMALL_BYTES_MAX = 64 * 1024;
 
 /**
@@ -110,7 +113,7 @@ class Verification {
   readonly #damagedKeys = new Set<string>();
   readonly #proofs: ProofRecord[] = [];
   readonly #unreadFulls: Set<string>;
-  /** The hashes of later full snapshots, for each chain that is compared with them. */
+  /** For each test restore, the hashes of the later full snapshots with which it is compared. */
   readonly #hashesOfFulls = new Map<ChainTarget, ExpectedHash[]>();
   readonly #bytesTotal: number;
   #bytesRead = 0;
@@ -166,7 +169,10 @@ class Verification {
     }
   }
 
-  /** Verifies a full snapshot in the scope, unless it was already verified. Returns its file if this call read it and found it intact. */
+  /**
+   * Verifies a full snapshot that was selected for verification, unless it was already verified. Returns its database file if this call
+   * read it and found it intact.
+   */
   async #readFull(full: FullEntry): Promise<(UnpackedFull & AsyncDisposable) | undefined> {
     if (!this.#unreadFulls.delete(full.key)) return undefined;
     const { store, depth, scratchDir, identities, signal } = this.#options;
@@ -251,7 +257,7 @@ class Verification {
     } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
 
-  /** Verifies a delta, and returns the spans in which it differs from a delta that was read earlier, in ascending order. */
+  /** Verifies a delta. Returns the revision ranges in which it differs from a delta that was read earlier, in ascending order. */
   async #readDelta(
     entry: DeltaEntry,
     context: { spoolDir: string; memory: DeltaMemory; claims: readonly DigestClaim[] },

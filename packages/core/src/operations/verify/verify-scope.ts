@@ -17,14 +17,14 @@ export type VerifyScope =
   | { kind: 'snapshot'; key: string }
   | { kind: 'revision'; revision: number; timeline?: number | undefined };
 
-/** One chain for a test restore, from `full` up to the revision `to`. */
+/** The backups for one test restore: the full snapshot `full`, and its deltas up to the revision `to`. */
 export interface ChainTarget {
   timeline: TimelineInventory;
   full: FullEntry;
   to: number;
   /**
-   * The later full snapshots that were taken from the cluster at revisions that this chain covers. The restored data is compared with these
-   * snapshots.
+   * The later full snapshots with which the restored data is compared. They were taken from etcd, at revisions that this test restore
+   * covers.
    */
   fulls: FullEntry[];
 }
@@ -33,13 +33,13 @@ export interface Scoped {
   fulls: FullEntry[];
   deltas: DeltaEntry[];
   targets: ChainTarget[];
-  /** Restricts findings from the listing to this timeline. */
+  /** If this is set, problems in the repository's listing are reported only for the backup history (timeline) with this number. */
   timeline: number | undefined;
 }
 
 /**
- * Resolves the scope of a verification to the full snapshots and deltas to read, and the chains to test. A test restore compares the hash
- * of a chain with a later hash from the cluster. A derived snapshot, which was computed from other backups, cannot supply that hash.
+ * Determines which full snapshots and deltas a verification reads, and which of them it test-restores. A test restore compares the hash of
+ * the restored data with the hash of a later snapshot. That snapshot must have been taken from etcd, and not built from other backups.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
@@ -61,8 +61,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
         ...(timeline === undefined ? {} : { timeline }),
       });
       const found = timelineOf(inventory, plan.timeline);
-      // If the requested revision is older than the full snapshot, test the whole snapshot. That test also covers the snapshot's rows up to
-      // the requested revision.
+      // If the requested revision is older than the full snapshot, test the whole snapshot. The requested revision is part of the
+      // snapshot's history, so that test covers it too.
       const target = targetOf(found, plan.full, Math.max(revision, plan.full.revision));
       const deltas = withOverlaps(found, plan.deltas, { from: plan.full.revision, to: revision });
       return { fulls: [plan.full], deltas, targets: [target], timeline: plan.timeline };
@@ -71,10 +71,12 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
 }
 
 /**
- * Selects the chains to test for a whole repository: one from each full snapshot to the next, and one from the last snapshot to the end of
- * its deltas. A snapshot is either taken from the cluster, or derived (built from other backups). A chain that starts at a snapshot from
- * the cluster extends to the next snapshot from the cluster, because a snapshot that was derived from the chain's own deltas cannot verify
- * them. A chain that starts at a derived snapshot extends to the next snapshot of either kind.
+ * Selects the test restores for a whole repository. Each starts at a full snapshot, and applies the deltas up to the next snapshot, or up
+ * to the end of the deltas.
+ *
+ * A snapshot is either taken from etcd, or derived (built from other backups). A test that starts at a snapshot from etcd continues to the
+ * next snapshot from etcd. It does not stop at a derived snapshot, which cannot verify the deltas that it was built from. A test that
+ * starts at a derived snapshot continues to the next snapshot of either kind.
  */
 function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
   const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
@@ -136,7 +138,7 @@ function withOverlaps({ deltas }: TimelineInventory, chosen: DeltaEntry[], span:
   return chosen.length === 0 ? [] : [...new Set([...chosen, ...findOverlaps(deltas, span).flat()])];
 }
 
-/** Maximum number of later full snapshots to compare with one chain. Each has to be read and hashed. */
+/** The maximum number of later full snapshots to compare in one test restore. Each has to be read and hashed. */
 const FULLS_MAX = 2;
 
 function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): ChainTarget {
@@ -144,7 +146,7 @@ function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): Cha
     (other) => isOfCluster(other) && other.revision > full.revision && other.revision <= to,
   );
   // If there are too many later snapshots, compare only the oldest and the newest of them. The newest snapshot verifies the most, because
-  // it is compared with the whole chain before it.
+  // its hash depends on all the deltas before it.
   const fulls = inside.length <= FULLS_MAX ? inside : [inside[0]!, inside.at(-1)!];
   return { timeline, full, to, fulls };
 }
@@ -160,7 +162,7 @@ function timelineOf(inventory: Inventory, timeline: number): TimelineInventory {
   });
 }
 
-/** The lease objects that a restore of the verified chains may read. */
+/** Returns the lease objects (backups of lease TTLs) that a restore from the verified backups may read. */
 export function leasesOf(inventory: Inventory, { timeline, fulls }: Scoped): LeaseEntry[] {
   const from = timeline === undefined ? 0 : fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity);
   return inventory.timelines

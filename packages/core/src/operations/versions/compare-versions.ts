@@ -17,7 +17,7 @@ const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
 /** The maximum time between two uploads of the same delta, as happens when two services merge or upload it concurrently. */
 const DUPLICATE_UPLOAD_MS_MAX = 15 * 60_000;
 const PIECE_BYTES = 8 * 1024 * 1024;
-/** Maximum number of a record's newest versions that are searched for a valid one. */
+/** When searching for a valid version of a metadata record, at most this many of its newest object versions are read. */
 const RECORD_VERSIONS_READ_MAX = 50;
 
 type Signal = AbortSignal | undefined;
@@ -61,8 +61,8 @@ const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown
 };
 
 /**
- * Finds the object version that corrupted a record. It goes back from the newest version in `contents`, and returns the earliest version of
- * the unbroken series that cannot be decoded.
+ * Finds the object version with which a metadata record became corrupt. It goes back from the newest version in `contents` for as long as
+ * the versions cannot be decoded, and returns the earliest of them.
  */
 export async function firstUnreadableRecord(
   versions: StoreVersions,

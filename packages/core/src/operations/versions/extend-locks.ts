@@ -30,8 +30,8 @@ export interface LockPlan {
   /** The number of needed objects that are already locked for long enough. */
   sufficient: number;
   /**
-   * The error to report if the bucket's default lock period is unknown. The plan then does not extend the locks for the newest state and
-   * the pins.
+   * The error to report if the bucket's default lock period is unknown. Without that period, the locks on the newest backups and on pinned
+   * (protected) backups cannot be extended.
    */
   incomplete?: EtcdOpsError;
 }
@@ -53,11 +53,11 @@ type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
 
 /**
  * Plans which object locks to extend. A lock runs from the time of the upload, so the lock of a full snapshot expires before the locks of
- * the deltas that need it. Without `point`, two rules apply:
+ * the deltas that need it. Without the option `point`, two rules apply:
  *
- * - All objects that a revision needs stay locked as long as the newest of them.
- * - The newest state and each pin stay locked for the bucket's default period from now, because an idle cluster uploads no new backups that
- *   would get a fresh lock.
+ * - All objects that are needed to restore a revision stay locked as long as the newest of them.
+ * - The objects for the newest state, and for each pinned (protected) state, stay locked for the bucket's default period from now. This is
+ *   needed because an idle cluster uploads no new backups that would get a fresh lock.
  *
  * The locks are rounded up to the next midnight (UTC), so that each object is updated once a day, not with every delta.
  * @throws EtcdOpsError STORE_REFUSED if the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.
@@ -132,7 +132,8 @@ function requireKeptPointLocks(
       const plan = planRestore(inventory, { kind: 'revision', revision: record.revision, timeline: record.timeline });
       requireLock(requiredLocks, [key, ...keysOfPlan(inventory, plan)], neededMs);
     } catch (error) {
-      // If the revision of a pin is lost, the other points must still be protected. `verify` reports the lost revision.
+      // A pinned (protected) revision may no longer be restorable. Ignore that error, so that the other backups still get their locks.
+      // `verify` reports the lost revision.
       if (!isEtcdOpsError(error)) throw error;
     }
   }
@@ -163,7 +164,8 @@ function changesOf(
     const beforeMs = endOf(lock, nowMs);
     if (beforeMs >= neededMs) return [];
     if (lock?.ofBucket === true) throw lockedByBucket(store);
-    // An active lock keeps its mode, because changing it either needs the bypass permission or is impossible.
+    // An active lock keeps its mode (governance or compliance). Changing the mode either needs the permission to bypass locks, or is
+    // impossible.
     const mode = (beforeMs > 0 ? lock?.mode : undefined) ?? usual;
     if (mode === undefined) throw noMode(store);
     return [{ key, retainUntilMs: setMs, mode, ...(beforeMs === 0 ? {} : { beforeMs }) }];
@@ -235,7 +237,7 @@ function asFailure(error: unknown): EtcdOpsError {
   throw error;
 }
 
-/** Describes the failures of a report in one error; undefined when there are none. */
+/** Summarises all failed lock extensions in one error. Returns undefined if there are none. */
 export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOpsError | undefined {
   const [first] = failed;
   if (first === undefined) return incomplete;

@@ -43,8 +43,9 @@ export interface ForeignChangeOptions {
 }
 
 /**
- * The kinds of objects that etcd-ops deletes only in garbage collection, after announcing the deletion in a mark record. Pins, verification
- * results and other records are deleted without a mark, so there is no way to find out who deleted them.
+ * The kinds of objects that etcd-ops deletes only after announcing the deletion in a record called a mark. If such an object is deleted
+ * without a mark, something else deleted it. Pins, verification results and other records are always deleted without a mark, so there is no
+ * way to find out who deleted them.
  */
 const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'cluster',
@@ -170,8 +171,8 @@ async function findOverwriteTime({ key, parsed, versions }: History, evidence: E
 }
 
 /**
- * Returns the time since which a regularly overwritten record has been unreadable. Deleted holds and marks are skipped, because they are
- * numerous and harmless.
+ * Returns the time since which a regularly overwritten record has been unreadable. The temporary records of garbage collection (holds and
+ * marks) are skipped once they are deleted, because they are numerous and harmless.
  */
 async function findCorruptionTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   const contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);

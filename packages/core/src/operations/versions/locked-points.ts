@@ -9,8 +9,8 @@ import type { ObjectLock, ObjectStore } from '../../storage/common/object-store.
 const READS_PARALLEL = 16;
 
 /**
- * The objects that restore the revisions `from` to `to`: a full snapshot, and the deltas up to the next snapshot or to the end of its
- * chain.
+ * The objects that restore the revisions `from` to `to`: a full snapshot, and the deltas that follow it. The deltas end at the next full
+ * snapshot, or where no further delta follows without a gap.
  */
 export interface ChainPart {
   timeline: TimelineInventory;
@@ -34,8 +34,8 @@ export function chainParts({ timelines }: Inventory): ChainPart[] {
 }
 
 /**
- * Returns the keys of the objects in a `ChainPart`. These are the objects that every revision of the part needs, and the deltas that only
- * its later revisions need.
+ * Returns the keys of all objects in a `ChainPart`. This includes the objects that are needed for each of its revisions, such as the full
+ * snapshot, and all of its deltas.
  */
 export function keysOfPart({ full, deltas }: Pick<ChainPart, 'full' | 'deltas'>): string[] {
   return [full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)];
@@ -73,7 +73,10 @@ export type Protection =
   | { kind: 'unknown'; reason: string }
   | {
       kind: 'read';
-      /** The ranges in ascending order. With `isPartial`, older revisions are missing, because reading all locks would take too long. */
+      /**
+       * The protected revision ranges in ascending order. If `isPartial` is set, older revisions were left out, because reading all their
+       * locks would take too long.
+       */
       ranges: ProtectedRange[];
       isPartial: boolean;
       /** True if any lock is in governance mode, which a user with the bypass permission can remove. */
@@ -144,10 +147,11 @@ export interface LockEnds {
 }
 
 /**
- * Returns the time until which a delta's revisions should be protected. Normally that is the expiry of the delta's object lock. But a
- * merged delta may extend past the next full snapshot, and its lock may have been extended for that snapshot's backup chain. For such a
- * delta, the expiry of its original lock is returned. Otherwise each chain would keep the previous chain locked, and no lock would ever
- * expire.
+ * Returns the time until which a delta's revisions should be protected. Normally that is the expiry of the delta's object lock.
+ *
+ * The exception is a merged delta that extends past the next full snapshot. Restores from that next snapshot need it too, so its lock may
+ * have been extended for them. For such a delta, the expiry of its original lock is returned. Otherwise the locks on newer backups would
+ * keep extending the locks on older backups, and no lock would ever expire.
  */
 export function meantUntilMs({ to }: ChainPart, { key, last, modifiedAtMs }: DeltaEntry, ends: LockEnds): number {
   if (last <= to) return ends.of(key);
@@ -163,8 +167,8 @@ interface Stretch {
 }
 
 /**
- * Computes the protected ranges, without side effects. A revision that can be restored from several chains gets the longest protection
- * among them.
+ * Computes the protected revision ranges, without side effects. If a revision can be restored from several full snapshots, the one with the
+ * longest protection counts.
  */
 function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): ProtectedRange[] {
   const byTimeline = [...Map.groupBy(parts, ({ timeline }) => timeline)];
@@ -198,7 +202,10 @@ function stretchesOf(part: ChainPart, ends: LockEnds): Stretch[] {
   return stretches;
 }
 
-/** Splits the ranges at every boundary, takes the longest protection for each piece, and joins adjacent pieces with the same expiry. */
+/**
+ * Combines overlapping revision ranges. Where ranges overlap, the longest protection applies. Adjacent ranges with the same expiry are
+ * joined.
+ */
 function bestOf(stretches: readonly Stretch[]): Stretch[] {
   const starts = [...new Set(stretches.flatMap(({ from, to }) => [from, to + 1]))].toSorted((a, b) => a - b);
   const joined: Stretch[] = [];

@@ -18,7 +18,10 @@ export interface OwnDeletions {
 }
 
 interface Mark {
-  /** Deletions from this time on, by the store's clock, are attributed to this version of the mark (the record that announced them). */
+  /**
+   * Garbage collection announces its deletions in a record called a mark. This version of the mark explains the deletions from this time
+   * on, by the store's clock.
+   */
   fromMs: number;
   untilMs: number;
 }

@@ -19,7 +19,7 @@ export interface ObjectHistory extends KeyHistory {
   spoiledAtMs: number | undefined;
 }
 
-/** Maximum number of candidate times. Each costs a pass over all names. */
+/** The maximum number of past times at which the bucket's state is evaluated. Each evaluation goes through all object names. */
 const MOMENTS_MAX = 64;
 
 /**
@@ -63,8 +63,8 @@ function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastSta
   const fulls = there.flatMap(({ key, parsed }) =>
     parsed.kind === 'full' && keys.has(manifestKey(key)) ? [parsed] : [],
   );
-  // Only the newest full snapshot matters, because no chain from an older snapshot reaches a higher revision. It is the last one, because
-  // keys sort by timeline and revision.
+  // Only the newest full snapshot matters, because an older snapshot with its deltas cannot reach a higher revision. The newest snapshot is
+  // last in the list, because object keys sort in the order of the cluster's history.
   const full = fulls.at(-1);
   if (full === undefined) return { asOfMs };
   const { timeline } = full;

@@ -22,7 +22,7 @@ export async function readVersionsView(store: ObjectStore, options: ForeignChang
     return { kind: 'read', ...(await findForeignChanges(store, { ...options, bucket })) };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    // A server that supports neither the versioning setting nor the listing of versions has no versions.
+    // If the server supports neither reading the versioning setting nor listing object versions, treat the bucket as unversioned.
     if (error.code === 'STORE_REFUSED' && bucket?.versioning === undefined) return { kind: 'unversioned' };
     return { kind: 'unreadable', error, versioning: bucket?.versioning };
   }

@@ -28,8 +28,8 @@ export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
 }
 
 /**
- * The rows [from, to) of a block. Row `row` has the position `first + row`; a position is a number that increases through all rows of the
- * full snapshot and the deltas.
+ * A range [from, to) of key versions (rows) in a block of a delta. Each row has a "position", a number that increases through the full
+ * snapshot and all its deltas. The row with the index `row` has the position `first + row`.
  */
 export interface ChainBlock {
   block: RowBlock;
@@ -39,14 +39,17 @@ export interface ChainBlock {
   objectKey: string;
 }
 
-/** Decides whether to read a delta or block, given the positions [first, end) of its rows and its last revision. */
+/**
+ * Decides whether to read a delta or one of its blocks. It receives the sequence numbers (positions) [first, end) of the changes in it, and
+ * its last revision.
+ */
 export type IsWanted = (first: number, end: number, lastRevision: Revision) => boolean;
 
 type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
 
 /**
- * Reads the rows of a plan's deltas, any number of times. The first time that a delta is read, it is verified completely and its lease
- * records are collected.
+ * Reads the key changes (rows) in the deltas of a restore plan, in any number of passes. The first time that a delta is read, it is
+ * verified completely and its lease records are collected.
  */
 export class ChainDeltas {
   /** Receives the lease records. Set it before the first pass. */
@@ -55,13 +58,17 @@ export class ChainDeltas {
   readonly #links: ChainLink[];
   readonly #fetching: Fetching;
   readonly #onBytes: ((bytes: number) => void) | undefined;
-  /** The position of the first row of each delta that was opened, followed by the first position of the next delta. */
+  /**
+   * For each delta that was opened, the sequence number (position) of its first change. A last element holds the position at which the next
+   * delta will start.
+   */
   readonly #startPositions: number[];
   #bytesOpened = 0;
 
   /**
-   * `first` is the position (sequence number) at which the deltas' rows begin. It must be higher than the position of every row in the full
-   * snapshot. `onBytes` receives the total size of the deltas that were opened so far.
+   * The changes (rows) in the full snapshot and the deltas are numbered in ascending order. `first` is the number (position) at which the
+   * deltas begin, and must be higher than every position in the full snapshot. `onBytes` receives the total size of the deltas that were
+   * opened so far.
    */
   constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
     this.#plan = plan;
@@ -72,7 +79,8 @@ export class ChainDeltas {
   }
 
   /**
-   * Yields the wanted blocks in order; each is valid until the next one. `isWanted` must accept every block that was not yielded before.
+   * Yields the blocks that `isWanted` accepts, in order. Each block is valid until the next one is requested. `isWanted` may reject only
+   * blocks that an earlier pass has already yielded.
    * @throws DamagedObjectError naming the delta; EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
    */
   async *blocks(isWanted: IsWanted = () => true): AsyncGenerator<ChainBlock, void, undefined> {

@@ -11,8 +11,8 @@ export interface CheckBeside extends AsyncDisposable {
 }
 
 /**
- * Verifies a local full snapshot on another thread while the caller reads its rows. `runs` compares each fixed-size block with its CRC in
- * the manifest.
+ * Verifies a local full snapshot on another thread while the caller reads the snapshot. `runs` compares each fixed-size block of the file
+ * with its CRC in the manifest.
  */
 export function checkBeside(
   { key, manifest }: FullEntry,

@@ -6,35 +6,41 @@ import { targetBytes, toleratedForLiveKeys, type HistoryLimits } from './history
 import type { KeptBy } from './keep-history.ts';
 
 /**
- * A compact revision, and the rows at or below it that are kept. All later rows are kept too. Sizes are measured as entries in bbolt
- * leaves.
+ * Describes how a restored database is compacted: the compact revision, and the key versions (rows) at or below that revision that are
+ * kept. All later versions are kept too. Sizes are the bytes that the entries take in bbolt leaf pages.
  */
 export interface Compaction {
   revision: Revision;
   /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
-  /** The position of the newest row of each key that exists at the compact revision, in ascending order. */
+  /**
+   * Identifies the newest version of each key that exists at the compact revision. The values are the versions' sequence numbers
+   * (positions) in the backups, in ascending order.
+   */
   survivors: Float64Array;
   /** Whether the tombstones of the compact revision itself are kept. */
   keepsTombstones: boolean;
   /** Size of all entries of the database. */
   entryBytes: number;
-  /** Size of the entries without any history. It is known only if all rows were read. */
+  /** The size of the live keys' entries, without any history. It is known only if the backups were read to the end. */
   liveEntryBytes?: number;
   dropped: { rows: number; bytes: number };
 }
 
 export interface ChainSizes {
   /**
-   * The total size of the unread rows that could be kept as history. These are the rows of the deltas, and the full snapshot's rows after
-   * the revision `lowest`.
+   * The total size of the key versions (rows) that have not been read yet and could be kept as history. These are all changes in the
+   * deltas, and the full snapshot's changes after the lowest allowed compact revision.
    */
   unreadBytes: number;
   /** The size of all buckets other than `key`. */
   otherBytes: number;
 }
 
-/** The result of a survey, which is a first pass over the full snapshot that measures its rows and locates the compact revision. */
+/**
+ * The result of a survey, which is a first pass over the full snapshot. It measures the key versions, and finds out whether the compact
+ * revision lies in the snapshot or in the deltas.
+ */
 export type SurveyOutcome =
   /** The database fits its size limits when it is compacted at the lowest allowed revision. */
   | { kind: 'at-lowest'; compaction: Compaction }
@@ -43,17 +49,19 @@ export type SurveyOutcome =
    * sizes.
    */
   | { kind: 'in-full'; sizes: ChainSizes }
-  /** The compact revision lies in the deltas, so the same chooser continues with their rows. */
+  /** The compact revision lies in the deltas, so the same `CompactionChooser` continues by reading the deltas. */
   | { kind: 'in-deltas' };
 
 interface ChooserOptions {
   keepsTombstones: boolean;
   /**
-   * True if the size of the full snapshot's rows is not known yet. The chooser then measures it, and decides nothing before `endSurvey`.
+   * True if the total size of the key versions in the full snapshot is not known yet. `CompactionChooser` then only measures them, and
+   * chooses no revision until `endSurvey` is called.
    */
   isSurvey?: boolean;
   /**
-   * Keeps only the keys with these prefixes. Rows after the compact revision are not filtered, so `limits` must be set to keep no history.
+   * Keeps only the keys with these prefixes. The filter does not apply to changes after the compact revision, so `limits` must be set to
+   * keep no history.
    */
   onlyPrefix?: readonly Uint8Array[] | undefined;
 }
@@ -62,9 +70,9 @@ interface ChooserOptions {
  * Chooses the compact revision of a restored database. It picks the lowest revision at which the file fits its size limits, but no revision
  * below `limits.lowest`.
  *
- * The caller passes in the rows of the full snapshot and the deltas in order. A database that is compacted at revision C holds the keys
- * that exist at C, plus all later rows. The total size of the later rows is known in advance. So reading can stop as soon as the file fits,
- * and only the keys that exist at C are held in memory.
+ * The caller passes in the key versions (rows) of the full snapshot and the deltas in order. A database that is compacted at revision C
+ * holds the keys that exist at C, plus all later versions. The total size of the later versions is known in advance, so the file's size can
+ * be computed at each revision that is read. Reading stops as soon as the file would fit. Only the keys that exist at C are held in memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -79,7 +87,10 @@ export class CompactionChooser {
   #revision: Revision = -1;
   /** The size limit that the database would exceed at the most recently rejected compact revision. */
   #exceeded: KeptBy | undefined;
-  /** The result of compacting at `limits.lowest`. It is saved even if it is too large, because later rows may raise the size limit. */
+  /**
+   * The result of compacting at `limits.lowest`. It is saved even if the file would be too large, because the size limit may rise when more
+   * of the backups has been read.
+   */
   #atLowest: Compaction | undefined;
   #isSurvey: boolean;
   #surveyedBytes = 0;
@@ -96,7 +107,10 @@ export class CompactionChooser {
     this.#onlyPrefix = onlyPrefix;
   }
 
-  /** Call before each row, with its revision. Returns the compaction as soon as it is found, after which no more rows are needed. */
+  /**
+   * Call this before adding each key version (row), with that version's revision. Returns the chosen compaction as soon as it is known. The
+   * caller can then stop reading.
+   */
   beginRevision(main: Revision): Compaction | undefined {
     if (main === this.#revision) return undefined;
     const { lowest, lowestBy } = this.#limits;
@@ -112,7 +126,7 @@ export class CompactionChooser {
     return undefined;
   }
 
-  /** Adds the row whose stored KeyValue is at [start, end). A deletion has no position. */
+  /** Adds one key version (row), whose stored KeyValue is at [start, end) in `buffer`. For a deletion, `position` is undefined. */
   addRow(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
     this.#key.find(buffer, start, end);
     this.#read.rows++;
@@ -125,15 +139,15 @@ export class CompactionChooser {
     this.#tombstones.bytes += entryBytes;
   }
 
-  /** Call for each row above `lowest`, to subtract its size from the unread bytes. */
+  /** Subtracts a key version's size from the total that is still unread. Call this for each version above `limits.lowest`. */
   countAsRead(entryBytes: number): void {
     if (this.#isSurvey) this.#surveyedBytes += entryBytes;
     else this.#sizes.unreadBytes -= entryBytes;
   }
 
   /**
-   * Call after the last row of the full snapshot. A higher compact revision never makes the database larger, so the measured sizes show
-   * whether the compact revision lies in the full snapshot or in the deltas.
+   * Ends the first pass, and must be called after the last key version of the full snapshot. A higher compact revision never makes the
+   * database larger, so the measured sizes show whether the compact revision lies in the full snapshot or in the deltas.
    */
   endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
@@ -149,14 +163,15 @@ export class CompactionChooser {
     return { kind: 'in-full', sizes: { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes } };
   }
 
-  /** Call after the last row. */
+  /** Returns the chosen compaction. Call this after the last key version (row) has been added. */
   finish(): Compaction {
     const revision = Math.max(this.#revision, this.#limits.lowest);
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
     const found = this.#tryCompactAt(revision);
-    // Check again whether compacting at the lowest revision is acceptable. The original cluster's database was at least as large as its
-    // live keys, even if the backups recorded a smaller size earlier.
+    // Check again whether compacting at the lowest revision is acceptable, because the size limit may have risen. The limit depends on the
+    // size of the original cluster's database. That database was at least as large as its live keys, even if the backups recorded a smaller
+    // size at an earlier time.
     const atLowest = this.#atLowest;
     const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };

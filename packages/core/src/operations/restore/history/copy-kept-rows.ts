@@ -14,14 +14,15 @@ import type { Chain } from './scan-chain.ts';
 
 export interface RowTarget {
   edge: RightEdge;
-  /** Awaited periodically, to limit the amount of data that is not yet written. */
+  /** Awaited periodically, to limit how much data is waiting to be written to disk. */
   settle: () => Promise<void>;
 }
 
 /**
- * Copies the rows that survive a compaction from a full snapshot and its deltas into the empty bucket `key` of a new database. This is the
- * second pass of a restore that drops history. The first pass (`scanChain`) listed the surviving rows by position, which is an ascending
- * number across the snapshot and the deltas. bbolt leaves, deltas and blocks that contain no surviving row are skipped.
+ * Copies the key versions (rows) that survive a compaction from a full snapshot and its deltas into the empty `key` bucket of a new
+ * database. This is the second pass of a restore that drops history. The first pass (`scanChain`) has listed the surviving versions by
+ * their position, which is a sequence number that runs through the snapshot and the deltas. Leaf pages, deltas and blocks without a
+ * surviving version are skipped.
  * @throws DamagedObjectError naming the full snapshot or the delta.
  */
 export async function copyKeptRows(
@@ -50,7 +51,7 @@ export async function copyKeptRows(
   return appended;
 }
 
-/** Decides which rows are kept. The rows must be passed in order. */
+/** Decides which key versions (rows) survive the compaction. The versions must be passed in revision order. */
 class KeptRows {
   readonly compaction: Compaction;
   #next = 0;
@@ -63,7 +64,10 @@ class KeptRows {
     return this.#next === this.compaction.survivors.length;
   }
 
-  /** Returns whether the positions [first, end), which end at `lastRevision`, may contain a row that is kept. */
+  /**
+   * Returns whether a range of key versions may include one that survives the compaction. The range has the sequence numbers (positions)
+   * [first, end), and ends at `lastRevision`.
+   */
   hasAny(first: number, end: number, lastRevision: Revision): boolean {
     const { survivors, revision } = this.compaction;
     if (lastRevision >= revision) return true;

@@ -37,7 +37,10 @@ export function describeDatabase(
   };
 }
 
-/** Warns if history was dropped that the cluster may still have had, or if etcd would refuse writes because of its quota. */
+/**
+ * Returns warnings in two cases: the restore dropped history that the original cluster may still have had, or the restored etcd would
+ * refuse writes because of its quota.
+ */
 export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   const { bytes, quotaBytes = 0, compactRevision: revision, keptBy, dropped, liveBytes = bytes, overQuota } = outcome;
   const warnings: Warning[] = [];

@@ -2,7 +2,10 @@ import { DENSE_SLACK_SHARE } from '../../../formats/bolt/tree-builder.ts';
 
 /** The overhead of page headers and branch pages: 49 bytes for each leaf of at least 4,096 bytes, plus the higher levels of the tree. */
 const TREE_SHARE = 0.014;
-/** The fixed overhead of a file: the meta pages, the root, the last page of each level, and the membership. */
+/**
+ * The fixed overhead of a database file: the meta pages, the root bucket, the partly filled last page on each tree level, and the member
+ * list.
+ */
 const FIXED_BYTES = 64 * 1024;
 
 /** Returns an upper bound for the size of a densely packed bbolt file. `entryBytes` counts keys, values and their element headers. */

@@ -15,9 +15,9 @@ import { scanChain } from './scan-chain.ts';
 
 export interface ForecastOptions extends HistoryOptions, Pick<RestoreOptions, 'verify' | 'skipHashCheck'> {
   /**
-   * Makes the forecast exact, by reading a long chain as a restore would. The compact revision and the size of the live keys are then
-   * known. A full snapshot that is remote, compressed or encrypted is unpacked below `scratchDir` (default: the system's temporary
-   * directory).
+   * Makes the forecast exact. If there are many deltas, they are read as a restore would read them, which gives the compact revision and
+   * the size of the live keys. A full snapshot that is remote, compressed or encrypted is first unpacked below `scratchDir` (default: the
+   * system's temporary directory).
    */
   exact?: { scratchDir?: string | undefined } | undefined;
 }
@@ -26,8 +26,9 @@ export type DatabaseForecast = DatabaseOutcome & { warnings: Warning[] };
 
 /**
  * Predicts the size and history of the database that a restore with these options would produce, without writing it. Without `exact`, it
- * reads only the footers of the deltas and needs no decryption key. For a long chain, the result is then an estimate: the size that the
- * original cluster's database had, and the lowest possible compact revision.
+ * reads only the footers of the deltas and needs no decryption key. If the deltas are large enough for the restore to compact the database,
+ * the result is then only an estimate. It consists of the size that the original cluster's database had, and the lowest possible compact
+ * revision.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED; with `exact` also as `restore`.
  */
 export async function forecastDatabase(given: ForecastOptions): Promise<DatabaseForecast> {

@@ -4,17 +4,19 @@ import { Page, type LeafView } from '../../../formats/bolt/page.ts';
 import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
 
-/** The multiplier for numbering rows. A row's position is `leaf number * LEAF_POSITIONS + index of the row in its bbolt leaf`. */
+/**
+ * Each key version in a full snapshot gets a sequence number (position), which is `leaf number * LEAF_POSITIONS + index in its bbolt leaf`.
+ */
 const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
 
 /**
- * Iterates over the bbolt leaves that hold the rows of a full snapshot, for the two passes of a restore that drops history. The first pass
- * records their page numbers, so that the second reads only the leaves that it needs.
+ * Iterates over the bbolt leaf pages that hold the key versions of a full snapshot. A restore that drops history reads them in two passes.
+ * The first pass records the page numbers, so that the second pass can read only the leaves that it needs.
  */
 export class FullLeaves {
-  /** Position of the first row of the leaf that was yielded last. */
+  /** The sequence number (position) of the first key version in the most recently yielded leaf. */
   first = 0;
-  /** A position (sequence number) that is higher than the position of every row in the full snapshot. */
+  /** A sequence number (position) that is higher than that of every key version in the full snapshot. */
   readonly end: number;
   readonly file: BoltFile;
   readonly #pages: number[] = [];
@@ -34,8 +36,8 @@ export class FullLeaves {
   }
 
   /**
-   * Yields the leaves that the second pass needs. Those are the leaves that contain one of `positions`, which must be in ascending order,
-   * and the leaves with rows at or above `revision`. The first pass (`all`) must have reached that revision.
+   * Yields the leaves that the second pass needs: those that contain one of the key versions listed in `positions`, and those with changes
+   * at or above `revision`. `positions` must be in ascending order. The first pass (`all`) must have reached `revision`.
    */
   *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
     const bucket = this.file.bucket(ROW_BUCKET)!;

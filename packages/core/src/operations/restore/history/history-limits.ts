@@ -24,21 +24,21 @@ const SAMPLE_ERROR_BYTES = 2_000_000;
  */
 const QUOTA_SHARE = 0.9;
 /**
- * The size below which a full snapshot counts as small. If the backups record no quota, the database restored from a small snapshot is kept
- * no larger than the snapshot. The reason is that the cluster may have a small quota, and only the snapshot's size is known to fit.
- * Compacting a small file is cheap. For a larger snapshot, etcd's default quota is assumed.
+ * The size below which a full snapshot counts as small. This matters only if the backups record no quota. The cluster may then have a small
+ * quota, and only the snapshot's size is known to fit into it. So a database restored from a small snapshot is compacted to at most the
+ * snapshot's size, which is cheap for a small file. For a larger snapshot, etcd's default quota is assumed.
  */
 const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
 /**
- * An exception to `SMALL_FILE_BYTES`: deltas are appended without a compaction if they enlarge the snapshot by at most this fraction. If
- * even this growth exceeds the quota, the original cluster was about to exceed its quota anyway.
+ * An exception to `SMALL_FILE_BYTES`: deltas are appended without a compaction if they enlarge the snapshot by at most this fraction. Such
+ * a small growth can exceed the quota only if the original cluster was about to exceed it anyway.
  */
 const SMALL_GROWTH_SHARE = 0.01;
 /** Maximum headroom for new writes when a small full snapshot is compacted. etcd's largest request has 1.5 MiB by default. */
 const SMALL_ROOM_BYTES = 2_000_000;
 /**
- * The fraction of extra history that a restored file can hold without being larger than etcd's own file. etcd fills bbolt leaves to at most
- * 90%, but a restore packs them densely.
+ * A restored file can hold this fraction more history than etcd's own file of the same size. etcd fills bbolt leaves to at most 90%, but a
+ * restore packs them densely.
  */
 const DENSE_GAIN_SHARE = 1 / 16;
 
@@ -64,8 +64,8 @@ export interface HistoryLimits extends Quota {
   /** The lowest allowed compact revision if the deltas are not appended. It is never below the full snapshot's own compact revision. */
   lowest: Revision;
   /**
-   * Where `lowest` comes from. `request` means the caller's options, `cluster` the original cluster's last compaction, and `all` the
-   * compact revision of the full snapshot.
+   * What determined `lowest`: the caller's options (`request`), the original cluster's last compaction (`cluster`), or the compact revision
+   * of the full snapshot (`all`).
    */
   lowestBy: KeptBy;
   /**
@@ -79,7 +79,7 @@ export interface HistoryLimits extends Quota {
   toleratedBytes: number;
   /** The number of bytes of the quota that the file may use. */
   roomBytes: number;
-  /** True if neither the quota nor the size of the cluster's file at this revision is known. */
+  /** True if the backups record neither the cluster's quota nor the size of its database at the restored revision. */
   isGuessed?: boolean;
 }
 
@@ -105,8 +105,8 @@ export function roomOf({ quotaBytes = Infinity }: Quota): number {
 }
 
 /**
- * Computes the limits from the restore options and from the facts that the backups recorded about the cluster. The limits depend on neither
- * the clock nor the host, so members that are restored separately get the same compact revision.
+ * Computes the limits for the size and history of a restored database, from the restore options and from what the backups recorded about
+ * the cluster. The limits depend on neither the clock nor the host, so members that are restored separately get the same compact revision.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
@@ -121,7 +121,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
   if (keepHistory.kind === 'cluster') return limitsOfCluster(options, facts, quota);
   const { compactRevision, plainBytes } = plan.full.manifest;
   const lowest = Math.min(await requestedRevision(keepHistory, options), plan.revision);
-  // Revision 1 is the empty store: no row is older.
+  // Compacting at revision 1 drops nothing, because that is the revision of an empty etcd.
   const dropsNothing = onlyPrefix === undefined && lowest <= Math.max(compactRevision, 1);
   const appendedBytesMax = keepHistory.kind === 'needed' ? toleratedBytes(plainBytes) : 0;
   return {

@@ -1,13 +1,14 @@
 import type { Revision } from '../../../formats/rows/revision.ts';
 
 /**
- * How much history a restored database keeps. Only `cluster` is limited by the quota. The other choices are followed exactly, with a
- * warning if the result exceeds the quota.
+ * How much revision history a restored database keeps. Only the choice `cluster` is limited by etcd's quota. The other choices are followed
+ * exactly, with a warning if the result exceeds the quota.
  *
- * - `cluster`: the history that the cluster had at that revision. If the backups do not record it, as much recent history as fits into the
- *   size of the full snapshot.
- * - `duration`, `revisions`: counted back from the restored revision.
- * - `needed`: for a temporary database from which the revisions since `from` are read. Older rows are dropped only if the chain is long.
+ * - `cluster`: the history that the cluster had at the restored revision. If the backups do not record how much that was, the database
+ *   keeps as much recent history as fits into the size of the full snapshot.
+ * - `duration`, `revisions`: this much history, counted back from the restored revision.
+ * - `needed`: the history since the revision `from`. This is for a temporary database that is only read. Older history is dropped only if
+ *   there are many deltas.
  */
 export type KeepHistory =
   | { kind: 'cluster' }

@@ -13,9 +13,10 @@ import { linksOf, type ChainLink } from './chain-deltas.ts';
 import type { HistoryOptions } from './history-limits.ts';
 
 /**
- * Computes how many bytes the rows of a restore plan's deltas will take in bbolt leaves, mostly from the deltas' footers. An unreadable
- * delta counts with its stored size, so planning needs no decryption key. The restore reports the error when it reads that delta. If the
- * store has a read cache, small deltas are fetched completely here, so that the restore need not download them again.
+ * Computes how much space the changes in a restore plan's deltas will take in bbolt leaf pages, mostly from the deltas' footers. If a delta
+ * cannot be read, its stored size is used instead, so planning needs no decryption key. The read error is reported later, when the restore
+ * reads that delta. If the store has a read cache, small deltas are fetched completely here, so that the restore need not download them
+ * again.
  */
 export class DeltaSizes {
   readonly #options: HistoryOptions;
@@ -27,17 +28,14 @@ export class DeltaSizes {
     this.#links = linksOf(options.plan);
   }
 
-  /**
-   * Returns an upper bound for the size. The first and last deltas are counted whole, even if some of their rows are outside the revisions
-   * to restore.
-   */
+  /** Returns an upper bound for the size. The first and last deltas are counted whole, even if some of their revisions are not restored. */
   async atMost(): Promise<number> {
     return await this.#sum((link) => this.#whole(link));
   }
 
   /**
-   * Returns the exact size. If a delta extends beyond the revisions to restore, its rows are read, and only the needed rows are counted.
-   * The result therefore does not depend on how the deltas were split or merged.
+   * Returns the exact size. If only some of a delta's revisions are restored, the delta is read, and only those revisions are counted. The
+   * result therefore does not depend on how the deltas were split or merged.
    */
   async exactly(): Promise<number> {
     return await this.#sum(async (link) => {

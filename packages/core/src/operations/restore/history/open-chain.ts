@@ -20,7 +20,7 @@ const CACHE_BYTES = 2 * 1024 * 1024;
 export interface OpenChainOptions extends HistoryOptions {
   settings: Pick<RestoreSettings, 'verify' | 'sha256' | 'skipHashCheck' | 'fetchersMax'>;
   sizes: DeltaSizes;
-  /** An existing directory, which the caller removes. */
+  /** An existing directory for temporary files. The caller removes it afterwards. */
   spoolDir: string;
   onFullBytes?: (bytes: number) => void;
   onDeltaBytes?: (bytes: number) => void;

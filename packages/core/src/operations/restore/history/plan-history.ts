@@ -6,7 +6,7 @@ import { DeltaSizes } from './measure-deltas.ts';
 export interface HistoryPlan {
   limits: HistoryLimits;
   sizes: DeltaSizes;
-  /** True if the deltas are appended to the full snapshot. If false, a new file is written, without the rows that a compaction drops. */
+  /** True if the deltas are appended to a copy of the full snapshot. If false, a new, compacted database file is written. */
   isAppended: boolean;
 }
 
@@ -17,7 +17,8 @@ export interface HistoryPlan {
  */
 export async function planHistory(options: HistoryOptions): Promise<HistoryPlan> {
   const sizes = new DeltaSizes(options);
-  // The history setting `cluster` always needs the sizes of the deltas, so they are read concurrently with the limits.
+  // With the default history setting (`cluster`), the sizes of the deltas are always needed. So start reading them while the size limits
+  // are being read.
   const needsSizes = (options.keepHistory?.kind ?? 'cluster') === 'cluster';
   const [limits] = await Promise.all([readHistoryLimits(options), needsSizes && sizes.atMost()]);
   const { plainBytes } = options.plan.full.manifest;
@@ -27,7 +28,7 @@ export async function planHistory(options: HistoryOptions): Promise<HistoryPlan>
   return { limits, sizes, isAppended };
 }
 
-/** Expected size of the file with all history. */
+/** Returns the expected size of the restored database if the deltas are appended to the full snapshot, and no history is dropped. */
 export async function appendedBytesOf({ sizes }: HistoryPlan, { plan }: HistoryOptions): Promise<number> {
   return plan.full.manifest.plainBytes + fileBytesExpected(await sizes.exactly());
 }

@@ -19,19 +19,20 @@ import { CompactionChooser, type Compaction } from './choose-compaction.ts';
 import type { FullLeaves } from './full-leaves.ts';
 import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
 
-/** The full snapshot and the deltas of a restore plan, opened so that their rows can be read twice. */
+/** The full snapshot and the deltas of a restore plan, opened so that they can be read in two passes. */
 export interface Chain {
   full: BoltFile;
   leaves: FullLeaves;
   deltas: ChainDeltas;
-  /** Size of the rows that the deltas contribute. */
+  /** The total size of the key changes that are restored from the deltas. */
   deltaBytes: number;
   /** Waits until the background verification of the full snapshot has finished. Only large snapshots are verified in the background. */
   checkRead(): Promise<void>;
 }
 
 /**
- * Runs the first pass of a restore that drops history. It reads the chain until it has chosen the compact revision, and writes nothing.
+ * Runs the first pass of a restore that drops history. It reads the full snapshot and the deltas until it has chosen the compact revision,
+ * and writes nothing.
  * @throws DamagedObjectError naming the full snapshot or the delta; EtcdOpsError USAGE if no key matches `onlyPrefix`.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
@@ -39,11 +40,12 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
   try {
     compaction = await chooseCompaction(chain, limits, options);
   } finally {
-    // If the full snapshot is damaged, report that instead, because it is the cause of the other error.
+    // The scan has failed. Check whether the full snapshot is damaged, and if so, report the damage as the cause instead of the scan's
+    // error.
     await chain.checkRead();
   }
-  // The scan discards the records of expired leases as it advances. If it has discarded records beyond the chosen compact revision, the
-  // lease records must be read again.
+  // The scan forgets expired leases as it advances. If it has forgotten leases that expired after the chosen compact revision, those leases
+  // may still be needed, so the lease records must be read again.
   if (compaction.revision < (chain.deltas.leases?.leaseIndex.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefix } = options;
   if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
@@ -87,8 +89,8 @@ async function chooseInFull(
   const span = { after: limits.lowest, to: plan.revision };
   const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
-  // If the deltas are this large, the compact revision rarely lies within the full snapshot. So read the snapshot only once, to both
-  // measure its rows and collect its keys.
+  // If the deltas are this large, the compact revision rarely lies within the full snapshot. So try to read the snapshot only once,
+  // measuring its size and collecting its keys in the same pass.
   if (deltaBytes > limits.clusterBytes / 2) {
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
