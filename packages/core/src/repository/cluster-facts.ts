@@ -42,8 +42,8 @@ interface Sample {
 }
 
 /**
- * Caches the list of facts records (periodic samples of a member) for each listing of the backups. Planning a restore and running it
- * therefore use the same records.
+ * Caches the list of facts records (periodic samples of a member) for each listing of the backups. The cache ensures that a restore uses
+ * the same records when it runs as when it was planned.
  */
 const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
 
@@ -94,8 +94,8 @@ interface FactsFolder {
 }
 
 /**
- * Lists the facts records (periodic samples of a member) of a timeline. The list starts at revision `from`, and ends with the first record
- * that begins after `to`.
+ * Lists the facts records (periodic samples of a member) in one backup history (timeline). The list starts at revision `from`, and ends
+ * with the first record that begins after `to`.
  */
 export async function listFacts(
   store: ObjectStore,
@@ -115,8 +115,9 @@ export async function listFacts(
 }
 
 /**
- * Lists the facts records around a revision. A store cannot list backwards, so the listing begins two full snapshots before the revision.
- * If that range has no record, the whole timeline is listed.
+ * Lists the facts records (periodic samples of a member) around a revision. A store cannot list backwards, so the listing starts at the
+ * revision of the second-last full snapshot before it. If that range has no record, all records of this backup history (timeline) are
+ * listed.
  */
 async function listAround(
   store: ObjectStore,

@@ -18,8 +18,8 @@ interface Delta {
 
 export interface StoredDeltaVerdict {
   /**
-   * `same-rows`: the rows are equal, but the leases, times or writing daemon differ. `unreadable`: the stored object is missing, is
-   * damaged, or is encrypted without the plaintext metadata of a delta.
+   * The result of the comparison. `same-rows` means that the key changes are equal, but the leases, the times or the writing daemon differ.
+   * `unreadable` means that the stored object is missing or damaged, or that it is encrypted and has no unencrypted metadata to compare.
    */
   verdict: 'equal' | 'same-rows' | 'other-rows' | 'unreadable';
   storedBytes: number;
@@ -101,7 +101,10 @@ function isSameHistory(one: History, other: History): boolean {
   );
 }
 
-/** Hashes the rows of a delta. Block boundaries depend only on the rows, so equal rows give equal blocks. */
+/**
+ * Hashes the key changes (rows) in a delta, block by block. Block boundaries depend only on the changes, so equal changes give equal
+ * hashes.
+ */
 function rowsSha256({ rowBlocks }: DecodedDelta): string {
   return sha256(rowBlocks.map(({ bytes }) => bytes));
 }

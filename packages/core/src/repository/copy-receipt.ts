@@ -49,7 +49,10 @@ export function isReceiptKey(key: string): boolean {
   return /^[^/]+\/receipt\/(?:received|sent-[\w-]+)\.json$/.test(key);
 }
 
-/** Reads a receipt. A damaged receipt counts as absent, so that the next copy replaces it. */
+/**
+ * Reads a receipt, the record of a completed copy between two stores. A damaged receipt counts as absent, so that the next copy replaces
+ * it.
+ */
 export async function readReceipt(
   store: ObjectStore,
   key: string,
@@ -63,7 +66,10 @@ export async function readReceipt(
   }
 }
 
-/** Returns the receipt of a repository that is a copy of another store, and undefined for any other repository. */
+/**
+ * If this repository is a copy of another store's repository, returns the record (receipt) of the last completed copy. Otherwise returns
+ * undefined.
+ */
 export async function readReplicaReceipt(
   store: ObjectStore,
   cluster: string,

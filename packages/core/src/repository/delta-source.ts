@@ -93,8 +93,8 @@ export interface DeltaEnd {
   firstRevision: number;
   lastRevision: number;
   /**
-   * The RevisionDigest of the rows of `lastRevision`. In an encrypted delta it is hashed again with scrypt, so compare it with
-   * `digestFits`.
+   * The digest of the puts and deletes in `lastRevision`. In an encrypted delta, the digest is hashed again with scrypt, so always compare
+   * it with `digestFits`.
    */
   lastRevisionDigest: string;
   /** The fingerprints of the recipients. The list is empty for an unencrypted delta. */

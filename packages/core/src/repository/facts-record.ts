@@ -46,7 +46,7 @@ export type FactSample = FactsRecord['samples'][number];
 
 const KIND = recordKind('record of facts', factsRecordSchema);
 
-/** Returns the key and the bytes of a facts record. The encoding is deterministic. */
+/** Returns the object key and the bytes for a facts record (periodic samples of a member). The encoding is deterministic. */
 export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } {
   const body = encodeDocument(KIND, record);
   const [first, last] = [record.samples[0]!, record.samples.at(-1)!];
@@ -64,7 +64,7 @@ export function decodeFacts(bytes: Uint8Array): FactsRecord {
   return decodeDocument(KIND, bytes);
 }
 
-/** The information that the object name of a facts record contains. */
+/** The information in the object name of a facts record, which holds periodic samples of a member. */
 export interface FactsEntry {
   key: string;
   timeline: number;

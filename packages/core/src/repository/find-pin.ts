@@ -13,8 +13,8 @@ export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
 }
 
 /**
- * Returns the pins (backups protected from deletion) that `word` identifies. It may be a pin's name in any case, its id, or the final part
- * of its id.
+ * Returns the pins (backups protected from deletion) that `word` identifies. `word` may be a pin's name (compared case-insensitively), its
+ * id, or the final part of its id.
  */
 export function pinsNamed(pins: Pins, word: string): PinRecord[] {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
@@ -40,7 +40,7 @@ export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord
 }
 
 /**
- * Finds the pin whose name the user has typed instead of a time or a revision.
+ * Finds the pin (a backup protected from deletion) whose name the user has typed instead of a time or a revision.
  * @throws EtcdOpsError USAGE, which lists the names of the existing pins.
  */
 export function requirePin(pins: Pins, word: string): PinRecord {
@@ -56,7 +56,7 @@ export function requirePin(pins: Pins, word: string): PinRecord {
   });
 }
 
-/** Lists the names of the newest pins, for use in a message. */
+/** Lists the names of the newest pins (backups protected from deletion), for use in a message. */
 export function pinNames(pins: Pins): string {
   return pins
     .flatMap(({ record }) => record.name ?? [])

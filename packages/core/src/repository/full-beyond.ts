@@ -2,7 +2,10 @@ import { DeltaCoverage } from './planning/coverage.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
 
 export interface FullBeyond {
-  /** `covered`: deltas hold every revision in between; `gap`: a compaction removed some of them. */
+  /**
+   * `covered` means that the deltas hold every revision up to the snapshot. `gap` means that some of those revisions were lost to a
+   * compaction.
+   */
   kind: 'covered' | 'gap';
   full: FullEntry;
 }

@@ -69,8 +69,8 @@ export const fullManifestSchema = lazily(() =>
        */
       compactRevision: z.union([z.literal(-1), countField()]),
       /**
-       * The RevisionDigest of the changes in the snapshot's highest revision. In an encrypted snapshot it is hashed again with scrypt. It
-       * is null if compaction removed all of those changes (S <= C).
+       * The digest of the changes in the snapshot's highest revision (see `RevisionDigest`). In an encrypted snapshot, it is hashed again
+       * with scrypt. It is null if that revision is at or below the compact revision, because compaction may have removed its changes.
        */
       lastRevisionDigest: z.union([sha256Field(), z.string().regex(SEALED_DIGEST)]).nullable(),
       lastRevisionRows: countField(),
@@ -94,7 +94,7 @@ export const fullManifestSchema = lazily(() =>
           recipients: z.array(z.string().regex(FINGERPRINT)).min(1).max(RECIPIENTS_MAX),
         })
         .exactOptional(),
-      /** Size and SHA-256 of the file with etcd's own trailing hash. */
+      /** The size and SHA-256 of the uncompressed, unencrypted snapshot file, including the hash that etcd appends to it. */
       plainBytes: countField(),
       plainSha256: sha256Field(),
       /** Size and SHA-256 of the object in the store. */
@@ -111,8 +111,8 @@ export const fullManifestSchema = lazily(() =>
         .regex(/^[0-9a-f]{8}$/)
         .exactOptional(),
       /**
-       * Set if the snapshot file was checked against its checksums while it was being encrypted. The authentication tags of age then
-       * protect exactly the bytes that etcd sent.
+       * Set if the snapshot file was checked against its checksums while it was being encrypted. The authentication tags of the age
+       * encryption are then known to cover exactly the bytes that etcd sent.
        */
       readBack: z.literal(true).exactOptional(),
       authRevision: countField().exactOptional(),

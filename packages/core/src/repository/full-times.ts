@@ -41,8 +41,9 @@ export function seenMsAtOrBelow(
 }
 
 /**
- * Returns `seenAt` for a snapshot that is built from another full snapshot and the deltas after it. The result is undefined if the time of
- * the last revision is unknown, because the new snapshot must not record a guess.
+ * Returns the time at which the cluster was last seen in the state of a snapshot that is built from another full snapshot and its deltas.
+ * The result goes into the manifest field `seenAt`. It is undefined if the time of the last revision is unknown, because the new snapshot
+ * must not record a guess.
  */
 export function seenMsOfSources(full: TimedFull, deltas: readonly { lastObservedMs: number }[]): number | undefined {
   const own = seenMsOf(full);

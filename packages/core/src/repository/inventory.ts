@@ -104,7 +104,7 @@ export interface Inventory {
   cluster: string;
   /** The cluster name in the manifests, if it differs because the repository's folder was copied or renamed. */
   formerCluster?: string;
-  /** The timelines in ascending order. */
+  /** The cluster's backup histories (timelines), in ascending order of their numbers. */
   timelines: TimelineInventory[];
   /** The keys of objects that etcd-ops did not write. It never changes these objects. */
   foreign: string[];
@@ -115,13 +115,16 @@ export interface Inventory {
   displaced?: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
-  /** The snapshots with unreadable manifests, if any, in ascending order. Their manifests are also listed in `damaged`. */
+  /**
+   * The full snapshots whose manifests the store refuses to return, if any, in ascending order. Those manifests are also listed in
+   * `damaged`.
+   */
   unavailable?: UnavailableFull[];
   /** Archives of host files whose full snapshot no longer exists, if any. */
   strayHostFiles?: HostFilesEntry[];
   /** Objects that are suspect because a verification failed, if any. Restore plans avoid them where possible. */
   doubts?: Doubt[];
-  /** The retention records (pins, holds and deletion marks), if they were read. */
+  /** The records that control garbage collection (pins, holds and deletion marks), if they were read. */
   retention?: RetentionRecords;
   /**
    * The range of revisions that is expected to be restorable. It is present once garbage collection or a copy between stores has recorded
@@ -134,7 +137,7 @@ export interface Inventory {
   standbys?: ListedWriter[];
   /** For a secondary store, the time at which the most recent complete copy to it finished. The time comes from the store's clock. */
   receivedAtMs?: number;
-  /** Summaries of deletions, if any, sorted by key. */
+  /** The objects that summarise deletions of etcd keys, if any, sorted by object key. */
   summaries?: SummaryEntry[];
 }
 

@@ -9,7 +9,10 @@ import type { PinRecord } from './retention-records.ts';
 
 /** A data loss in the cluster that an operator should know about before retention deletes the backups of the old state. */
 export interface LostState {
-  /** `keys`: more than half of the keys, or their history, are gone; `cluster`: a different cluster responds at the endpoints. */
+  /**
+   * What was lost. `keys` means that more than half of the keys, or their history, are gone. `cluster` means that a different cluster
+   * responds at the endpoints.
+   */
   what: 'keys' | 'cluster';
   /**
    * `before` is the cluster's state before the loss: the pinned (protected) end of the old backup history, or else the last full snapshot
@@ -58,9 +61,9 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
  * restored from these backups does not count as different, whatever its id. If it was restored to the last backed-up state, it has lost
  * nothing.
  *
- * The alarm lasts until the keys are back or the old state is released. If a new timeline has begun, `unpin` releases the old state, and
- * otherwise retention does. If etcd restarted without its history, new keys do not end the alarm. Full snapshots from version 0.1 have no
- * key count.
+ * The loss is reported until the keys are back, or until the backups from before the loss are given up. If the loss started a new backup
+ * history (timeline), the user gives them up with `unpin`. Otherwise, the retention policy eventually deletes them. If etcd restarted
+ * without its history, newly written keys do not count as the keys being back. Full snapshots from etcd-ops 0.1 record no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
@@ -123,8 +126,8 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
-  // Check all snapshots of the timeline for a restore, not only the first. A restore that keeps the cluster id and bumps the revision
-  // starts no new timeline.
+  // Look for signs of a restore in all snapshots of this backup history (timeline), and not only in the first. A restore may have happened
+  // later without starting a new timeline, if it kept the cluster id and bumped the revision.
   if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
@@ -150,8 +153,9 @@ function wasRestored({ raftIndex, revision }: FullManifest): boolean {
 }
 
 /**
- * Returns the backup from which the cluster was restored after a timeline (backup history) ended. The origin of the newest full snapshot is
- * preferred, if it lies in the ended timeline or an earlier one. Otherwise the origin of the next timeline is returned.
+ * Returns the backup from which the cluster was restored after a timeline (backup history) ended. The cluster may have been restored
+ * several times since then. The most recent restore is preferred, if its backup belongs to the ended timeline or an earlier one. Otherwise
+ * the backup that started the next timeline is returned.
  */
 function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): RestoredState | undefined {
   const restoredInto = (wanted: number | undefined): RestoredState | undefined => {
@@ -163,7 +167,7 @@ function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEn
   return state ?? restoredInto(end.endedBy);
 }
 
-/** The last state of a timeline, and the id of its pin. */
+/** The last state of a backup history (timeline) that has ended, and the id of the pin that protects that state from deletion. */
 type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'> & { id?: string };
 
 /**
@@ -177,7 +181,7 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
   const last = restorableRanges(inventory).findLast(({ timeline }) => timeline < endedBy);
   const ended = inventory.timelines.find(({ timeline }) => timeline === last?.timeline);
   const full = ended?.fulls.at(-1);
-  // Skip a timeline that has no `timeline.json`. Backups of other tools never have one.
+  // Skip a backup history (timeline) that has no `timeline.json`. Backups of other tools never have that file.
   if (last === undefined || full === undefined || ended?.record === undefined) return [];
   return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }

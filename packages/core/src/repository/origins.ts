@@ -47,16 +47,16 @@ export function lastRestoredState(timeline: TimelineInventory): RestoredState | 
 }
 
 /**
- * Finds the restore whose revision bump explains the jump in revisions before a full snapshot. Versions before 0.4 recorded no restores,
- * and versions up to 0.9 recorded none for data from another cluster. In backups of those versions, a bump is inferred from the size of the
- * jump.
+ * Finds the restore whose revision bump explains the jump in revisions before a full snapshot. etcd-ops before 0.4 did not record restores
+ * in manifests, and up to 0.9 it did not record restores of another cluster's data. In backups from those versions, a bump is inferred from
+ * the size of the jump.
  * @param after The last restorable revision before that snapshot.
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
-  // Consider an etcd that had never been written to. Without the decryption key, versions up to 0.9 assumed that any later data continued
-  // its history.
+  // Correct a wrong record from etcd-ops 0.9 or earlier. If etcd had never been written to (revision 1), and the decryption key was
+  // unavailable, those versions assumed that any restored data continued the empty etcd's history.
   if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
   if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;

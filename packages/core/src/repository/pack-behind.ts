@@ -47,8 +47,9 @@ export class PackBehind implements AsyncDisposable {
   }
 
   /**
-   * Waits for the packed file. Call it when the source file is complete. Returns undefined if packing was abandoned.
-   * @param runs The checksums of the bytes that were written.
+   * Waits until the compressed and encrypted file is complete. Call this when the source file is complete. Returns undefined if the
+   * compressed file was abandoned.
+   * @param runs The checksums of the bytes that were written to the source file.
    * @throws EtcdOpsError SPOOL_DAMAGED if the bytes read differ from the bytes written, and the errors of `packFile`.
    */
   async finish(runs: RunChecksums): Promise<PackedFile | undefined> {

@@ -21,7 +21,7 @@ import { SpaceGuard } from '../disk/space-guard.ts';
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
   codec: Codec;
-  /** Default: 1. */
+  /** The compression level. The default is 1. */
   compressionLevel?: number | undefined;
   /** The recipients (public keys) to encrypt for. Without them, the object is stored unencrypted. */
   recipients?: Recipients | undefined;
@@ -37,7 +37,7 @@ export interface PlainFile {
   sha256: string;
   /** The checksums that were computed when the file was written. `packFile` verifies the file against them. */
   runs?: RunChecksums | undefined;
-  /** The checksums were computed from the file on disk, or compared with it. */
+  /** True if the checksums were computed from the file on disk, or have been verified against that file. */
   isReadBack?: boolean | undefined;
 }
 
@@ -95,8 +95,8 @@ export function checksumFields(
 }
 
 /**
- * Writes a file to `target` in its stored form, compressed and then encrypted, and syncs it. Returns the file itself when it needs neither.
- * Memory: a few MiB.
+ * Compresses and then encrypts a file, writes the result to `target`, and syncs it. If neither compression nor encryption is enabled, the
+ * original file is returned instead. This needs a few MiB of memory.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written.
  */
 export async function packFile(file: PlainFile, options: PackOptions): Promise<PackedFile> {
@@ -239,8 +239,8 @@ class PlainCheck {
 
 /**
  * Reads a file in chunks, and reads ahead by one chunk. The buffers are reused, because allocating new ones would cost as much as the
- * compression, so a chunk is valid only until the next one is requested. A compressor has consumed the chunk by then, because a single
- * chunk exceeds its high-water mark. Other readers must copy what they keep.
+ * compression. A chunk is therefore valid only until the next one is requested. That is safe for a compression stream: one chunk exceeds
+ * the stream's high-water mark, so it is consumed before the next is requested. Other consumers must copy any data that they keep.
  */
 export function recycledChunks(path: string, untilWritten?: (bytes: number) => Promise<void>): AsyncGenerator<Buffer> {
   return readFileAhead(path, { readBytes: CHUNK_BYTES, bufferCount: 2, untilWritten });

@@ -58,8 +58,8 @@ export async function listPromises(
 }
 
 /**
- * Reads the newest of the listed `promise` records. A damaged or archived record counts as absent, and the next garbage collection replaces
- * it.
+ * Reads the newest `promise` record, which stores the revisions that should be restorable. A record that is damaged, or is in an archive
+ * storage class, counts as absent. The next garbage collection replaces it.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readPromise(
@@ -79,7 +79,8 @@ export async function readPromise(
 }
 
 /**
- * Stores a `promise` record under a new name, so that it also works in stores where objects cannot be overwritten.
+ * Writes a `promise` record, which stores the revisions that should be restorable. Each record gets a new name, so that this also works in
+ * stores where objects cannot be overwritten.
  * @throws EtcdOpsError STORE_...
  */
 export async function writePromise(

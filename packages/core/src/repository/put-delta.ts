@@ -14,15 +14,18 @@ export interface PutDeltaOptions {
   recipients?: Recipients | undefined;
   signal?: AbortSignal | undefined;
   /**
-   * Tolerates an existing object under the delta's object key, unless that object contradicts the delta. If the object has the same key
-   * changes and differs only in lease records, it is used instead of the delta. If the object is unreadable, the delta is stored under the
-   * next free name.
+   * Tolerates an existing object under the delta's object key, unless that object contradicts the delta. If the existing object has the
+   * same puts and deletes, and differs only in its lease records, it is kept and the delta is not stored. If the existing object is
+   * unreadable, the delta is stored under the next free name.
    */
   settle?: boolean;
 }
 
 export interface StoredDelta {
-  /** `same-rows` occurs only with `settle`, and means that the lease records of this delta were not stored. */
+  /**
+   * `same-rows` means that a delta with the same puts and deletes already existed, so this delta's lease records were not stored. That
+   * outcome occurs only with the option `settle`.
+   */
   outcome: 'created' | 'equal' | 'same-rows';
   /** The object key under which the delta is stored. It can differ from the requested key only if the `settle` option is set. */
   key: string;

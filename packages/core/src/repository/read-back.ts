@@ -32,8 +32,8 @@ export async function readBack(
     return;
   }
   const runs = new SingleRuns(expected);
-  // Pages that are read from a `lower` file are verified against the CRCs of their blocks. Pass the file as its own `lower` file to get
-  // that check.
+  // `BoltFile` verifies block CRCs only for pages that it reads from the base file of an overlay (`lower`). To get that check here, pass
+  // the file as its own base file.
   const lower = { path, bytes: runs.count * runs.runBytes, runs };
   const yielder = new Yielder({ signal });
   try {

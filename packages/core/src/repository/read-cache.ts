@@ -19,9 +19,9 @@ const RENEW_AFTER_MS = 10 * 60_000;
 const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
 
 /**
- * Caches objects as they are stored, so encrypted objects stay encrypted. Once the cache is full, it evicts nothing and adds nothing.
- * Readers go through a chain several times in the same order. If a chain does not fit, evicting the oldest entry would always remove the
- * entry that is needed next.
+ * Caches objects as they are stored, so encrypted objects stay encrypted. Once the cache is full, it evicts nothing and adds nothing. The
+ * reason is that a restore reads the same backups several times in the same order. If they do not all fit, evicting the oldest entry would
+ * always remove the entry that is needed next.
  */
 export class ReadCache {
   readonly #reads = new Map<string, Promise<Buffer | undefined>>();

@@ -66,10 +66,10 @@ interface Listing {
 
 /**
  * Lists a cluster's folder and reads its manifests. A damaged or unknown object is reported in the result rather than thrown, because one
- * bad object must not hide the good ones. An empty folder gives an inventory without timelines.
+ * bad object must not hide the good ones. For an empty folder, the result lists no backups.
  *
- * `onListed` is called for every object. If it is given, the `witness` and `facts` folders are listed too, which grow by hundreds of
- * objects a day.
+ * `onListed` is called for every object. If it is given, the folders `witness` (hashes recorded from etcd) and `facts` (samples of a
+ * member) are listed too. They are otherwise skipped, because they grow by hundreds of objects a day.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readInventory(
@@ -127,8 +127,8 @@ export async function readInventory(
     ...(doubts.length === 0 ? {} : { doubts }),
   };
   if (promise === undefined || lostSpans(whole).length === 0) return whole;
-  // Garbage collection records the new restorable range, and then deletes backups. Without a grace period, it may have done both during
-  // this read.
+  // Check for a newer record of the restorable range. Garbage collection writes that record, and then deletes backups. If it runs without a
+  // grace period, it may have done both while this function was reading the repository.
   const keys = await listPromises(store, cluster, signal);
   return keys.at(-1) === promise.keys.at(-1)
     ? whole
@@ -355,7 +355,10 @@ class InventoryBuilder {
     };
   }
 
-  /** Returns undefined for an object that was removed since the listing, or that is damaged. Damage is recorded. */
+  /**
+   * Reads and decodes one object. Returns undefined if the object was removed since the listing, or is damaged. Damage is added to the
+   * inventory.
+   */
   async #decoded<T>(key: string, decode: () => Promise<T>): Promise<T | undefined> {
     try {
       return await decode();

@@ -55,7 +55,7 @@ export async function readRetentionRecords(
   return await readListedRecords(store, (await fetchAll(kinds, list, options)).flat(), options);
 }
 
-/** Reads listed records; skips those that were removed meanwhile. */
+/** Reads the records of garbage collection that a listing has found. Records that were deleted since the listing are skipped. */
 export async function readListedRecords(
   store: ObjectStore,
   listed: readonly ObjectInfo[],
@@ -68,8 +68,8 @@ export async function readListedRecords(
   });
   const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
     // A locked record that no longer applies is overwritten with a short placeholder. Recognise placeholders by their size instead of
-    // reading them, because an Azure container with object locks keeps thousands. Pins are always read, so that a damaged pin of that size
-    // is not mistaken for a placeholder.
+    // reading them, because an Azure container with object locks keeps thousands. Pins (protections from deletion) are the exception. They
+    // are always read, so that a damaged pin that happens to have this size is not ignored.
     const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
@@ -88,8 +88,9 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      // Throw if the store refuses to return a hold or a mark. If it were reported as unreadable, garbage collection would delete it. For a
-      // pin, report the problem instead, because pins live long enough to be moved to archive storage.
+      // The store refuses to return this record. For the temporary records of garbage collection (holds and marks), throw the error. If
+      // such a record were reported as unreadable, garbage collection would delete it. For a pin (a protection from deletion), only report
+      // the problem, because pins live long enough to be moved to archive storage.
       if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
         ...unusableRecord(key, error),

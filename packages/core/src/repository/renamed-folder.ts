@@ -14,8 +14,8 @@ interface NamedFull {
  * Determines why a repository has full snapshots whose manifests name another cluster. Returns the former name if the whole folder was
  * renamed or copied, and undefined if stray snapshots were copied into it.
  *
- * After a rename, all snapshots with the former name are older than those with the current name. An old snapshot that was copied in is
- * older too, but can be recognised because it was taken before its timeline began.
+ * After a rename, all snapshots with the former name are older than those with the current name. A stray snapshot can be older too. It is
+ * recognised because it was taken before the start of the backup history (timeline) whose folder it is in.
  * @param startedAtMs Returns when a timeline began according to its record, or undefined if there is no record.
  */
 export function formerName(

@@ -11,17 +11,17 @@ import { without } from './planning/plan-restore.ts';
 /** The position at which the watcher service resumes capturing changes, if the repository is its only source of information. */
 export interface RepositoryHead {
   timeline: number;
-  /** The revision at the end of the newest contiguous chain. */
+  /** The last revision that the newest full snapshot and its deltas reach without a gap. */
   revision: number;
   /**
-   * The RevisionDigest of the rows of that revision. It is sealed if the backup is encrypted (see `digestFits`), and null if the full
-   * snapshot has none of those rows.
+   * The digest of the puts and deletes in `revision`. If the backup is encrypted, the digest is hashed again with scrypt (see
+   * `digestFits`). It is null if the backups end with a full snapshot in which those changes were compacted away.
    */
   digest: string | null;
   clusterId: bigint;
   /**
-   * The highest timeline number in use, which is at least `timeline`. If etcd's history diverges from the backups, the new history gets the
-   * next number.
+   * The highest number of any backup history (timeline) in the repository, which is at least `timeline`. If etcd's history diverges from
+   * the backups, the new history gets the next number.
    */
   newestTimeline: number;
 }
@@ -104,7 +104,7 @@ function newestHead(inventory: Inventory): HeadObject | undefined {
   return { timeline, revision: chain.to, delta: timeline.deltas.findLast(({ last }) => last === chain.to) };
 }
 
-/** Returns a full snapshot at this revision, preferably one that contains the rows of the revision. */
+/** Returns a full snapshot at this revision, preferably one in which the changes of that revision have not been compacted away. */
 function fullWithDigest(timeline: TimelineInventory, revision: number): FullEntry {
   const fulls = timeline.fulls.filter((full) => full.revision === revision);
   return fulls.findLast(({ manifest }) => manifest.lastRevisionDigest !== null) ?? fulls.at(-1)!;

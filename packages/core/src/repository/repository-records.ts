@@ -33,9 +33,10 @@ export const clusterRecordSchema = lazily(() =>
     /** The NATS installation from which `spec` most recently came, and the sequence number of that configuration update. */
     specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
     /**
-     * The pending retention changes. When `spec` shortens a retention policy without confirmation, the previous policy is stored here. An
-     * entry applies to the primary store, or to the secondary store named by `destination`. The previous policy stays in force from `at` to
-     * `until`. Confirming the change sets `until` to `at`. The entry stays listed as long as the policy in `spec` keeps fewer backups.
+     * The pending retention changes. If the configuration (`spec`) shortens a retention policy without confirmation, the previous policy is
+     * stored here, and stays in force from `at` to `until`. Confirming the change sets `until` to `at`, which ends that period. An entry
+     * applies to the primary store, or to the secondary store named by `destination`. It stays in this list as long as the configured
+     * policy keeps fewer backups than the previous one.
      */
     heldRetentions: z
       .array(
@@ -45,7 +46,7 @@ export const clusterRecordSchema = lazily(() =>
           host: z.string(),
           at: timeField(),
           until: timeField(),
-          /** Set if an edit has shortened a duration to less than a day. */
+          /** Set if the configuration change has shortened a retention period to less than a day. */
           isEdit: z.boolean().exactOptional(),
           /**
            * Set if the new retention policy is of a different kind, but keeps at least as much history with the current backup schedule. In
@@ -56,7 +57,8 @@ export const clusterRecordSchema = lazily(() =>
       )
       .exactOptional(),
     /**
-     * The times at which a daemon most recently found deleted or damaged objects. `what` says which objects: `fulls`, `chain` or `records`.
+     * The times at which a daemon most recently found deleted or damaged objects. `what` says which kind: full snapshots (`fulls`), the
+     * backups that restore the newest state (`chain`), or metadata (`records`).
      */
     losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
     /**
@@ -68,7 +70,10 @@ export const clusterRecordSchema = lazily(() =>
      * detect that it is missing notification receivers.
      */
     hostsNotify: z.boolean().exactOptional(),
-    /** Set by `init` on a host that backs up the files of its control plane, so that additional hosts back them up too. */
+    /**
+     * The public keys for encrypting the backups of a Kubernetes control plane's files. `init` sets this field on a host that backs up
+     * those files, so that additional hosts back them up too.
+     */
     filesRecipients: z.array(z.string()).exactOptional(),
     /** The recipients that `init --rotate-key` last requested. A change to these recipients is not reported as weakening the backups. */
     rotation: z.object({ at: timeField(), recipients: z.array(z.string()) }).exactOptional(),
@@ -110,7 +115,7 @@ export const timelineRecordSchema = lazily(() =>
     startedAtRevision: countField(),
     cause: z.enum(['first', 'fork']),
     previousTimeline: timelineField().exactOptional(),
-    /** The last captured revision of the previous timeline. */
+    /** The last revision that was captured in the previous backup history (timeline). */
     previousRevision: countField().exactOptional(),
     startedAt: timeField(),
   }),

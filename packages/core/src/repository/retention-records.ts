@@ -8,10 +8,13 @@ const idField = lazily(() => z.string().regex(/^\d{13}-[0-9a-f]{8}$/));
 const keyField = lazily(() => z.string().min(1).max(1_000));
 /** The maximum TTL of a hold, the record that protects objects from deletion while they are read. */
 const HOLD_TTL_MS_MAX = 86_400_000;
-/** Maximum number of keys in a mark record; keeps it below the maximum size of a document. */
+/**
+ * The maximum number of object keys in one mark, a record that announces deletions. It keeps the record below the size limit for stored
+ * JSON documents.
+ */
 export const MARK_KEYS_MAX = 4_000;
 
-/** `pin`: a restore point that retention keeps, whatever the policy says. */
+/** A `pin` record protects one point in time from deletion, regardless of the retention policy. */
 export const pinRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -34,7 +37,10 @@ export const pinRecordSchema = lazily(() =>
     endedBy: timelineField().exactOptional(),
     /** Set if etcd-ops created this pin because many keys were deleted after the revision. The value is the id of that mass deletion. */
     deletion: z.string().min(1).max(64).exactOptional(),
-    /** The id of a mass deletion whose keys have been restored. This pin ends the alarm for that deletion, and expires with the alarm. */
+    /**
+     * The id of a mass deletion whose keys have been restored. A record with this field only serves to end the alarm for that deletion. It
+     * expires when the alarm would have expired.
+     */
     undone: z.string().min(1).max(64).exactOptional(),
     /**
      * Set when two hosts back up diverged histories of one cluster, on the pins that protect both histories. `host` originally ran the
@@ -56,7 +62,7 @@ export const holdRecordSchema = lazily(() =>
     cluster: clusterField(),
     /** Why the objects are being read, such as `restore` or `copy`. It is shown to users. */
     purpose: z.string().min(1).max(100),
-    /** The reader: host and process. */
+    /** The host and process that are reading the protected objects. */
     holder: z.string().min(1).max(200),
     createdAt: timeField(),
     /** The hold expires this long after it was last written, by the store's clock. */
@@ -67,7 +73,7 @@ export const holdRecordSchema = lazily(() =>
 );
 export type HoldRecord = z.infer<ReturnType<typeof holdRecordSchema>>;
 
-/** `mark`: objects that a later run of the garbage collector will remove. */
+/** A `mark` record lists the objects that a later run of garbage collection will delete. */
 export const markRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),

@@ -16,7 +16,7 @@ import {
 } from '../formats/lease-object/lease-object.ts';
 import type { LeaseObject } from '../formats/lease-object/lease-object.ts';
 
-/** An age file is slightly longer than its content. */
+/** The maximum stored size of a lease object. It includes the small overhead that encryption with age adds. */
 const STORED_BYTES_MAX = LEASE_OBJECT_BYTES_MAX + LEASE_OBJECT_BYTES_MAX / 1024 + 2 * AGE_HEADER_BYTES_MAX;
 
 /**

@@ -10,7 +10,7 @@ export function supersededFulls(fulls: readonly FullEntry[]): ReadonlySet<FullEn
   for (const full of fulls.toReversed()) {
     const { compactRevision, stale } = full.manifest;
     if (compactRevision >= oldest) superseded.add(full);
-    // A snapshot from a member without a quorum never supersedes another.
+    // A snapshot that was taken from a member without a quorum is never treated as a replacement for an earlier snapshot.
     if (stale !== true) oldest = Math.min(oldest, compactRevision);
   }
   return superseded;

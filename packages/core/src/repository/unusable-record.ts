@@ -30,7 +30,9 @@ export function isMissingOrDamaged(error: unknown): boolean {
   return isEtcdOpsError(error, 'STORE_NOT_FOUND') || isDamagedRecord(error);
 }
 
-/** Returns whether an error means that a daemon's record is archived, missing or damaged, and so gives no information. */
+/**
+ * Returns whether an error means that a daemon's heartbeat record is missing, damaged or in archive storage, and so gives no information.
+ */
 export function isNoRecord(error: unknown): boolean {
   return isArchived(error) || isMissingOrDamaged(error);
 }

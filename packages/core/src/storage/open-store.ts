@@ -42,7 +42,7 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
     // A service must keep working for its other clusters while one mount hangs, so it limits the concurrent calls to each mount. Commands
-    // need no limit. Only services pass a `meter`.
+    // need no limit. A service is recognised by the option `meter`, which commands never pass.
     const limit =
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });

@@ -27,12 +27,12 @@ export interface WitnessKeyFacts {
 
 export type ParsedEvidenceKey = ({ kind: 'proof' } & ProofKeyFacts) | ({ kind: 'witness' } & WitnessKeyFacts);
 
-/** Returns `<cluster>/proof/`, the folder with the verification results of all timelines. */
+/** Returns `<cluster>/proof/`, the folder with all of a cluster's verification results. */
 export function proofPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/proof/`;
 }
 
-/** Returns `<cluster>/witness/`. */
+/** Returns `<cluster>/witness/`, the folder with the hashes that were recorded from etcd. */
 export function witnessPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/witness/`;
 }
@@ -59,7 +59,9 @@ const PROOF = new RegExp(
 );
 const WITNESS = /^([^/]+)\/witness\/t(\d{8})-(\d{20})-(\d{13})-(0|[1-9a-f][0-9a-f]{0,15})\.json$/;
 
-/** Parses the key of a `proof` or `witness` record. Returns undefined for every other key. */
+/**
+ * Parses the key of a verification result (`proof`), or of a hash recorded from etcd (`witness`). Returns undefined for every other key.
+ */
 export function parseEvidenceKey(key: string): ParsedEvidenceKey | undefined {
   const parsed = parseProofKey(key) ?? parseWitnessKey(key);
   if (parsed === undefined || parsed.timeline === 0 || parsed.revision === 0) return undefined;

@@ -2,8 +2,8 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 
 /**
- * The fields in the object key of an encrypted archive of one host's files. The archive is stored next to a full snapshot, and its key has
- * the same timeline, revision and time as that snapshot.
+ * The fields in the object key of an encrypted archive of one host's files. The archive is stored next to a full snapshot, and its key
+ * repeats the fields that identify that snapshot.
  */
 export interface HostFilesKeyFacts {
   cluster: string;
@@ -11,7 +11,10 @@ export interface HostFilesKeyFacts {
   revision: number;
   createdAtMs: number;
   host: string;
-  /** When these files came into use. It is set only for the files of a control plane, which are uploaded again after each change. */
+  /**
+   * When the host began to use this version of the files. It is set only for the files of a Kubernetes control plane, which are uploaded
+   * again after each change.
+   */
   changedAtMs?: number | undefined;
 }
 

@@ -69,7 +69,7 @@ export function clusterPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/`;
 }
 
-/** Returns `<cluster>/t<8 digits>/`. */
+/** Returns `<cluster>/t<8 digits>/`, the folder of one backup history (timeline). */
 export function timelinePrefix(cluster: string, timeline: number): string {
   assert(timeline > 0, 'timelines are counted from 1');
   return `${clusterPrefix(cluster)}t${digits(timeline, TIMELINE_DIGITS)}/`;

@@ -6,7 +6,7 @@ export interface SummaryName {
   timeline: number;
   first: number;
   last: number;
-  /** The summary lists no deletions, so readers need not fetch it. */
+  /** Whether the summary lists no deletions. If so, readers need not fetch it. */
   isEmpty: boolean;
   isEncrypted: boolean;
 }

@@ -7,8 +7,8 @@ export interface ListingChange {
   /** The keys of the objects that were deleted or replaced. */
   gone: string[];
   /**
-   * Whether a backup object or a garbage collection mark has disappeared. If so, objects outside the compared range were probably deleted
-   * too.
+   * Whether a backup, or a record in which garbage collection announces deletions (a mark), has disappeared. If so, objects outside the
+   * compared range of keys were probably deleted too.
    */
   hasRemovals: boolean;
   /**

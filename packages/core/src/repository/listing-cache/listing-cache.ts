@@ -1,12 +1,14 @@
 // Caches the object listing of each repository for long-running processes, because listing a large bucket is slow and costs money. A
 // refresh lists only the ranges where new objects appear:
 //
-// - In the large folders of a timeline, names begin with a revision, so only the end of the folder is listed. Small folders are listed
-//   completely.
-// - The whole repository is listed periodically. The interval grows with the number of objects, so that the hourly cost does not.
-// - The whole repository is also listed when a partial listing shows that an object was deleted, or that a new timeline has begun.
+// - In the large folders, such as that of the deltas, names begin with a revision, so only the end of the folder is listed. Small folders
+//   are listed completely.
+// - The whole repository is listed periodically. The interval grows with the number of objects, so that the cost per hour stays constant.
+// - The whole repository is also listed when a partial listing shows that an object was deleted, or that a new backup history (timeline)
+//   has begun.
 //
-// The cache may therefore still show an old object that has been deleted. Retention, pins, holds and restores MUST list the store directly.
+// The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that protects backups from
+// deletion (pins and holds) MUST list the store directly.
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { Semaphore } from '../../base/semaphore.ts';
@@ -23,15 +25,15 @@ import { compareListings } from './compare-listings.ts';
 import { pack, PackedNames, unpack } from './packed-names.ts';
 
 /**
- * The interval between two listings of a range. It grows with the number of objects, so that listing a range costs about $0.26 a month at
- * S3's prices for requests and egress.
+ * How often a range of object keys is listed again in full. The interval grows with the number of objects, so that listing a range costs
+ * about $0.26 a month at S3's prices for requests and egress.
  */
 const RELIST_MS = { perObject: 300, min: 10 * 60_000, max: 6 * 3_600_000 };
 /** A repository with up to this many objects is always listed completely, because that costs less than one more request. */
 const SMALL_OBJECTS_MAX = 200;
 /**
- * The number of known objects that each partial listing lists again, to detect whether they have disappeared. At the default delta period,
- * this is ten minutes of deltas.
+ * Each partial listing starts this many objects before the end of the cached listing, to detect whether those objects have disappeared. At
+ * the default delta period, this is ten minutes of deltas.
  */
 const END_OBJECTS = 60;
 /**
@@ -56,7 +58,9 @@ export type ListingAges = Partial<Record<Part | 'whole', number>> & { others: nu
 
 const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unused: NodeJS.Timeout }>>();
 
-/** Returns the cache that all users of this store share. Call this function for each use, and do not keep the result. */
+/**
+ * Returns the listing cache that all users of this store share. Call this function each time, and do not keep a reference to the result.
+ */
 export function listingCacheOf(store: ObjectStore, cluster: string): ListingCache {
   const ofStore = caches.get(store) ?? caches.set(store, new Map()).get(store)!;
   const entry = ofStore.get(cluster) ?? {
@@ -120,7 +124,7 @@ export class ListingCache {
     return this.#objects <= SMALL_OBJECTS_MAX;
   }
 
-  /** @param timeMs A value of `performance.now()`. */
+  /** Returns whether the whole repository has been listed since `timeMs`, which is a value of `performance.now()`. */
   isListedSince(timeMs: number): boolean {
     return this.#lastMs('whole') >= timeMs;
   }
@@ -149,7 +153,7 @@ export class ListingCache {
     return this.#asStore();
   }
 
-  /** Lists the deltas, leases and summaries of a timeline again, starting at a revision. */
+  /** Lists the deltas, lease objects and deletion summaries of one backup history (timeline) again, starting at the revision `first`. */
   async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
     using _turn = await this.#turn.take(signal);
     const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
@@ -168,7 +172,7 @@ export class ListingCache {
     await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
   }
 
-  /** Returns the last revision in the listed deltas of a timeline, or 0. */
+  /** Returns the last revision in the cached deltas of one backup history (timeline), or 0 if there are none. */
   deltasTo(timeline: number): number {
     const objects = this.#names(`${timelinePrefix(this.#cluster, timeline)}delta/`).last();
     const names = objects.map(({ key }) => parseObjectKey(key));
@@ -306,7 +310,8 @@ export class ListingCache {
   }
 
   /**
-   * Returns whether a prefix is cached. The `witness`, `notices` and `facts` folders are not, because an inventory does not include them.
+   * Returns whether the objects under a prefix are cached. The folders `witness`, `notices` and `facts` are not cached, because the list of
+   * backups (`Inventory`) does not include them.
    */
   #isCached(prefix: string): boolean {
     const isBelow = (folder: (cluster: string) => string): boolean => prefix.startsWith(folder(this.#cluster));

@@ -6,7 +6,7 @@ import { Warning } from '../../base/warnings.ts';
 
 /** Describes backups that are newer than the newest restorable revision, based on the store's listing. */
 export interface CapturedLater {
-  /** The timeline and revision at which the restorable history ends. */
+  /** The backup history (timeline) and the revision at which the restorable backups end. */
   timeline: number;
   revision: number;
   /** The timeline (backup history) of the newer backups. It is either `timeline`, or a later timeline that has no full snapshot. */
@@ -20,9 +20,12 @@ export interface CapturedLater {
 }
 
 export interface CapturedLaterOptions {
-  /** Set to check only this timeline and ignore newer ones, because the user requested this timeline by number. */
+  /**
+   * Set this to check only the given backup history (timeline), and to ignore newer ones. It is set if the user requested the timeline by
+   * number.
+   */
   only?: boolean;
-  /** Ignores newer timelines that began after this time. By default, all newer timelines are considered. */
+  /** Ignores newer backup histories (timelines) that began after this time. By default, all of them are considered. */
   timeMs?: number;
 }
 

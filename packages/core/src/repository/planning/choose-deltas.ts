@@ -33,7 +33,7 @@ export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: nu
 }
 
 interface DeltaPath {
-  /** Every revision up to here is covered. */
+  /** The last revision that this sequence of deltas reaches without a gap. */
   end: number;
   cost: number;
   delta: DeltaEntry | undefined;
@@ -55,8 +55,8 @@ function deltasOf(path: DeltaPath): DeltaEntry[] {
 }
 
 /**
- * Keeps only the latest of the sorted deltas for each range. Otherwise an unreadable delta could be chosen because it is smaller than its
- * replacement.
+ * If several deltas have the same revision range, keeps only the newest of them. The newer delta may have been uploaded to replace an
+ * unreadable one, which could otherwise be chosen because it is smaller.
  */
 function latestOfEachRange(sorted: readonly DeltaEntry[]): DeltaEntry[] {
   return sorted.filter(

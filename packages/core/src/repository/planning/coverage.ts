@@ -34,7 +34,7 @@ export interface RestorableRange {
   toTimeMs?: number;
 }
 
-/** Revisions of a timeline that cannot be restored. */
+/** A range of revisions that cannot be restored, within one backup history (timeline). */
 export interface Gap {
   timeline: number;
   /** The revision before the gap; the gap begins at the next one. */
@@ -42,13 +42,13 @@ export interface Gap {
   /** The revision after the gap; undefined when it has no known end. */
   before: number | undefined;
   /**
-   * The highest revision known to exist in the gap. A delta contains it, but that delta is not connected to a full snapshot by contiguous
-   * deltas.
+   * The highest revision in the gap that is known to have been captured. A delta contains it, but cannot be restored, because revisions are
+   * missing between that delta and the previous full snapshot.
    */
   capturedTo?: number;
 }
 
-/** The revisions that the deltas of one timeline cover, as contiguous runs. */
+/** The revisions that the deltas of one backup history (timeline) cover, as contiguous ranges. */
 export class DeltaCoverage {
   readonly runs: { from: number; to: number }[] = [];
 
@@ -70,7 +70,9 @@ export class DeltaCoverage {
   }
 }
 
-/** Returns one chain for each full snapshot, in the order of the snapshots. */
+/**
+ * Returns the range of revisions that can be restored from each full snapshot and its deltas (a `Chain`), in the order of the snapshots.
+ */
 export function chains(timeline: TimelineInventory): Chain[] {
   const coverage = new DeltaCoverage(timeline.deltas);
   return timeline.fulls.map((full) => ({ full, from: lowestRevision(full), to: coverage.reachFrom(full.revision) }));
@@ -81,12 +83,12 @@ export function lowestRevision(full: FullEntry): number {
   return Math.max(full.manifest.compactRevision, 1);
 }
 
-/** Returns all restorable revisions, by timeline, as ranges that neither touch nor overlap. */
+/** Returns all restorable revisions of each backup history (timeline), as ranges that neither touch nor overlap. */
 export function restorableRanges(inventory: Inventory): RestorableRange[] {
   return inventory.timelines.flatMap(rangesOf);
 }
 
-/** Returns the restorable revision ranges of one timeline, ascending. */
+/** Returns the restorable revision ranges of one backup history (timeline), in ascending order. */
 export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   const ranges: RestorableRange[] = [];
   for (const { from, to } of chains(timeline).sort((left, right) => left.from - right.from)) {
@@ -97,7 +99,7 @@ export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   return withTimes(ranges, timeline);
 }
 
-/** A restore that bumped the revision within a timeline. */
+/** A restore that bumped the revision, so that the backups continued in the same history (timeline). */
 export interface Raise {
   origin: Origin;
   /** The last restorable revision before the bump. */
@@ -106,7 +108,7 @@ export interface Raise {
   full: FullEntry;
 }
 
-/** Returns the revision bumps that explain jumps between the restorable ranges of a timeline. */
+/** Finds the restores that bumped the revision, and so explain jumps between the restorable ranges of one backup history (timeline). */
 export function raisesOf(
   timeline: TimelineInventory,
   ranges: readonly RestorableRange[] = rangesOf(timeline),

@@ -11,7 +11,10 @@ import type { DeltaEntry, Inventory } from '../inventory.ts';
 import { findOverlaps, type Overlap } from './overlaps.ts';
 import type { RestorePlan } from './plan-restore.ts';
 
-/** Two objects of one timeline that contain different changes. `revision` is the first revision at which they differ. */
+/**
+ * Two backup objects that should belong to the same history, but contain different changes. `revision` is the first revision at which they
+ * differ.
+ */
 export interface Divergence {
   keys: [string, string];
   revision: number;

@@ -3,7 +3,7 @@ import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { noBackup } from './not-restorable.ts';
 import { forkOriginOf } from '../origins.ts';
 
-/** The revisions of one timeline that are above `after` and at most `to`. */
+/** The revisions of one backup history (timeline) that are above `after` and at most `to`. */
 export interface Stretch {
   timeline: TimelineInventory;
   after: number;
@@ -17,7 +17,7 @@ export interface Stretch {
 export interface Lineage {
   inventory: Inventory;
   timeline: TimelineInventory;
-  /** The stretches, oldest first and contiguous. The last stretch belongs to `timeline`, and has no end. */
+  /** The revision ranges that make up the history, oldest first and without gaps. The last range belongs to `timeline`, and has no end. */
   stretches: Stretch[];
 }
 
@@ -42,13 +42,13 @@ function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: numb
   if (origin === undefined || source === undefined) return whole;
   const cut = Math.min(origin.revision, endOf(source), to);
   const earlier = stretchesTo(inventory, source, cut);
-  // Retention may have deleted the backups of the state that was restored. The keys of that state are still in this timeline's first full
-  // snapshot.
+  // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current backup history
+  // (timeline). Its first full snapshot still contains the restored keys.
   if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
   return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
 }
 
-/** Returns the newest restorable revision of a timeline, or 0 if there is none. */
+/** Returns the newest restorable revision of a backup history (timeline), or 0 if there is none. */
 export function endOf(timeline: TimelineInventory): number {
   return rangesOf(timeline).at(-1)?.to ?? 0;
 }

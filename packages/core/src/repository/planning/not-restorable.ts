@@ -5,7 +5,7 @@ import { holesOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './c
 import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { parseObjectKey } from '../keys/object-key.ts';
 
-/** Maximum number of ranges in a message; a repository may have hundreds. */
+/** The maximum number of restorable revision ranges that an error message lists. A repository may have hundreds. */
 const RANGES_NAMED_MAX = 5;
 
 /**

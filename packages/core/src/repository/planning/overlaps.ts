@@ -1,7 +1,7 @@
 // The rules for overlapping deltas, based only on their names. Restores, merges, retention, copies and exports all follow these rules.
 //
-// - A merged delta ends with the revision and the time of its last input. Only a merged delta replaces other deltas, because merging has
-//   compared their rows.
+// - A merged delta's name has the same last revision and time as the last of the small deltas that it was made from. Only a merged delta
+//   may replace other deltas, because the merge has checked that their contents agree.
 // - Any other deltas that share a revision are called rivals. They may belong to diverged histories, which can be detected only with the
 //   decryption key (diverged-deltas.ts). So a rival is never replaced, and rivals are kept and copied together.
 //
@@ -12,7 +12,10 @@ import type { DeltaEntry } from '../inventory.ts';
 /** Two deltas that share revisions. */
 export type Overlap = readonly [DeltaEntry, DeltaEntry];
 
-/** Returns the pairs of deltas in a revision range whose rows must be compared. If every pair matches, all the deltas are consistent. */
+/**
+ * Returns the pairs of overlapping deltas in a revision range whose contents must be compared. If every pair matches, all the deltas are
+ * consistent.
+ */
 export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
   const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
   const { merged, others } = splitMerged(sorted);
@@ -66,8 +69,8 @@ export function contains(larger: DeltaEntry, { first, last, lastObservedMs }: De
 }
 
 /**
- * Maps each merged delta to the final delta that went into it. That input is recognised as the smallest delta with the same end. If the
- * input no longer exists, the merged delta is treated as an ordinary delta.
+ * Maps each merged delta to the last of the small deltas that it was made from. That small delta is recognised as the smallest delta that
+ * ends at the same point. If it no longer exists, the merged delta is treated as an ordinary delta.
  */
 export function lastInputs(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);

@@ -36,10 +36,11 @@ export interface RestorePlan {
   /** The revision of the restored database. */
   revision: number;
   full: FullEntry;
-  /** Whether the revision is below that of the full snapshot, so that the snapshot's later rows must be removed. */
+  /** Whether the revision to restore is below that of the full snapshot, so that the snapshot's later changes must be removed. */
   cutFull: boolean;
   /**
-   * The deltas in the order in which to apply them. They may overlap the snapshot and each other, and rows that already exist are skipped.
+   * The deltas in the order in which to apply them. They may overlap the snapshot and each other. Revisions that were already applied are
+   * skipped.
    */
   deltas: DeltaEntry[];
   /** The objects with lease TTLs that the restore needs, if any. They are small, so the size estimates ignore them. */
@@ -86,8 +87,8 @@ export function planRestore(inventory: Inventory, named: RestoreTarget, options:
 
 /**
  * If a restore plan needs objects that garbage collection has marked for deletion, looks for an alternative plan. The alternative must
- * restore the same revision of the same timeline, from objects that are unmarked and have not failed verification. If there is none, the
- * original plan is used, and a `hold` record protects its objects while they are read.
+ * restore the same state, from objects that are not marked and have not failed verification. If there is none, the original plan is used.
+ * The restore then delays the deletion of its objects by writing a `hold` record.
  */
 function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
@@ -176,7 +177,7 @@ export function without(inventory: Inventory, exclude: ReadonlySet<string>): Inv
   return { ...inventory, timelines };
 }
 
-/** Returns the timelines that have at least one full snapshot, newest first. */
+/** Returns the backup histories (timelines) that have at least one full snapshot, newest first. */
 export function timelinesFor(inventory: Inventory, timeline: number | undefined): TimelineInventory[] {
   const found = inventory.timelines.filter(
     (one) => one.fulls.length > 0 && (timeline === undefined || one.timeline === timeline),
@@ -205,13 +206,14 @@ function planAt(
   warnings: readonly Warning[],
 ): RestorePlan {
   const all = chains(timeline);
-  // Prefer a snapshot at or below the revision, because the deltas after it record which leases were granted or ended. Cutting back a later
-  // snapshot loses that information. Snapshots are sorted by revision and then by time, so the last match is the nearest and newest.
+  // Prefer a snapshot at or below the revision, because the deltas after it record which leases were granted or ended. A later snapshot
+  // does not show which leases existed at the revision. Snapshots are sorted by revision and then by time, so the last match is the nearest
+  // and newest.
   const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
   const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
   if (base !== undefined) {
     const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
-    // This should not happen, because the end of the chain was computed from the same deltas.
+    // This should not happen, because the revision was found to be restorable from these same deltas.
     if (deltas === undefined) throw revisionNotRestorable(timelines, revision);
     return buildPlan(inventory, timeline, base.full, deltas, revision, warnings);
   }
@@ -314,7 +316,7 @@ function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: num
   );
 }
 
-/** Warns about newer timelines that are still empty. */
+/** Warns about newer backup histories (timelines) that have no backups yet. */
 function emptyTimelineWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
   return inventory.timelines
     .filter((found) => found.timeline > timeline)

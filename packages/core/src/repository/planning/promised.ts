@@ -58,8 +58,9 @@ function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): bool
 }
 
 /**
- * Returns a `promise` record that declares exactly these revisions restorable, up to the newest full snapshot. Deltas after that snapshot
- * are included implicitly, so the record does not change with each new delta.
+ * Returns the record (`promise`) that lists which revisions should be restorable. It lists exactly the given revisions, up to the newest
+ * full snapshot. Revisions after that snapshot are expected to be restorable without being listed, so the record does not change with each
+ * new delta.
  */
 export function promiseOf(
   inventory: Inventory,

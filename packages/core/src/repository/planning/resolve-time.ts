@@ -34,9 +34,9 @@ interface ResolveTimeOptions extends PlanOptions {
 }
 
 /**
- * Finds the highest revision that is certainly not later than `timeMs`. It reads the timestamps inside the delta that spans this time, in
- * each timeline that had begun by then (usually just one). If that delta is damaged or cannot be decrypted, the time in its name is used
- * instead. Deltas that cannot be decrypted are listed in `undecryptedDeltas`.
+ * Finds the highest revision that was certainly written no later than `timeMs`. It reads the timestamps inside the delta that spans this
+ * time. This is done for each backup history (timeline) that had begun by then, which is usually just one. If that delta is damaged or
+ * cannot be decrypted, the time in its name is used instead. Deltas that cannot be decrypted are listed in `undecryptedDeltas`.
  * @throws EtcdOpsError NO_BACKUP, TIME_NOT_RESTORABLE, STORE_FAILED, CANCELLED.
  */
 export async function resolveTime(
@@ -95,9 +95,9 @@ async function planWithTimes(
 }
 
 /**
- * Sets the time in a restore plan from the timestamps in its backup objects. Plans that target a revision get their time this way. Without
- * this step, a plan that targets a time would carry the last observation before the requested time. The two times differ if the cluster
- * stayed at the same revision for a while.
+ * Sets the time of a restore plan's revision from the timestamps in its backup objects. A plan for a requested revision already gets its
+ * time this way. A plan for a requested time would otherwise report when the cluster was last observed before that time. That can be much
+ * later than when the revision was written, if the cluster stayed at the same revision for a while.
  */
 export async function withTimeOfObjects(
   store: ObjectStore,

@@ -1,6 +1,6 @@
 import { firstIndex } from '../../base/first-index.ts';
 
-/** The revisions of one timeline from `from` to `to`, both inclusive. */
+/** The revisions from `from` to `to` inclusive, within one backup history (timeline). */
 export interface Span {
   timeline: number;
   from: number;

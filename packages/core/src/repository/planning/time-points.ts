@@ -22,13 +22,13 @@ export interface TimePoint {
 /** The result of resolving a time. */
 export interface ResolvedTime {
   timeline: number;
-  /** The largest restorable revision that is certainly not later than the time. */
+  /** The highest restorable revision that was certainly written no later than the requested time. */
   revision: number;
   /** Time by which that revision had certainly been reached. */
   observedMs: number;
   /**
-   * Set if the cluster may have been at a later revision at the requested time. The field gives the highest candidate. The times of the
-   * individual candidates were not recorded, but all of them existed by this field's `timeMs`.
+   * Set if the cluster may already have been at a later revision at the requested time. `revision` is the highest revision for which that
+   * is possible. The times of those later revisions were not recorded individually. It is only known that all of them existed by `timeMs`.
    */
   uncertainTo?: { revision: number; timeMs: number };
   /**
@@ -40,7 +40,7 @@ export interface ResolvedTime {
   undecryptedDeltas?: string[];
 }
 
-/** Times read from deltas, by timeline. */
+/** The observation times that were read from inside deltas, by the number of their backup history (timeline). */
 export type SeenTimes = ReadonlyMap<number, readonly ObservedTime[]>;
 
 /**
@@ -71,7 +71,7 @@ export function resolveTimeByPoints(
   throw timeNotRestorable(`The backups begin at ${beginsAt}, which is after ${time}`, timelines, time, beginsAt);
 }
 
-/** Returns the timelines that had begun at a time. Later timelines cannot contain the requested state. */
+/** Returns the backup histories (timelines) that had begun by a given time. Later timelines cannot contain the state at that time. */
 export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: number): TimelineInventory[] {
   return timelines.filter(({ record }) => record === undefined || Date.parse(record.startedAt) <= timeMs);
 }
@@ -91,7 +91,7 @@ export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): De
   );
 }
 
-/** Returns the plan's warnings about a time that could not be matched exactly. */
+/** Returns the warnings for a restore plan if the requested time could not be matched exactly to a revision. */
 export function describeResolved(resolved: ResolvedTime): Warning[] {
   const warnings: Warning[] = [];
   if (resolved.fellBackFrom !== undefined) {
@@ -150,9 +150,9 @@ function isRestorable(ranges: readonly RestorableRange[], revision: number): boo
 }
 
 /**
- * Returns the known times of a timeline in revision order, adjusted so that they never decrease. The recorded times can decrease, because
- * daemons on different hosts have different clocks. After the adjustment, a revision counts as reached by a time T only if all earlier
- * revisions were reached by T too.
+ * Returns the revisions of one backup history (timeline) whose times are known, in revision order. The times are adjusted so that they
+ * never decrease. The recorded times can decrease, because daemons on different hosts have different clocks. After the adjustment, a
+ * revision counts as reached by a time T only if all earlier revisions were reached by T too.
  */
 function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
   const points: TimePoint[] = [

@@ -7,12 +7,12 @@ import type { ProofRecord } from './proof-record.ts';
  *
  * - If the check of a snapshot fails, the snapshot and the deltas from the first difference on are all suspect.
  * - If another snapshot matches the same deltas, the deltas are correct, and only the first snapshot stays suspect.
- * - If another snapshot differs from the deltas in the same way (the same rows at the same revision), the snapshots are correct, and only
- *   the deltas stay suspect.
+ * - If another snapshot differs from the deltas in the same way (the same changes at the same revision), the snapshots are correct, and
+ *   only the deltas stay suspect.
  * - If the same snapshot is checked again and passes, the failure was a bad read, and nothing stays suspect.
  *
- * Deltas are suspect because of their content, not their names. A merged delta has the same rows as its inputs, so if either is suspect,
- * both are.
+ * Deltas are suspect because of their content, not their names. A merged delta has the same content as the small deltas that it was made
+ * from. So if it is suspect, they are too, and vice versa.
  * @param deltas All deltas that currently exist.
  */
 export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRange[] = []): Doubt[] {
@@ -74,7 +74,10 @@ export function unusableObjects({ damaged = [], doubts = [] }: Partial<Inventory
   return new Map([...damaged, ...doubts].map(({ key, reason }) => [key, reason]));
 }
 
-/** Returns the deltas of a timeline, except the suspect ones, in which changes may be missing or wrong. */
+/**
+ * Returns the deltas of one backup history (timeline). Deltas that failed a verification are omitted, because their changes may be
+ * incomplete or wrong.
+ */
 export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaEntry[] {
   const unusable = unusableObjects(inventory);
   const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
@@ -84,8 +87,8 @@ export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaE
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
 /**
- * Returns the last revision that the consistency checks of a timeline have covered, or 0. A later snapshot need not compare those revisions
- * again.
+ * Returns the last revision that consistency checks have covered in one backup history (timeline), or 0. The check of a later snapshot need
+ * not compare those revisions again.
  */
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {
   const newest = newestOfEach(edges).filter((edge) => edge.timeline === timeline);

@@ -36,7 +36,7 @@ const comparisonField = lazily(() =>
     compactRevision: compactField(),
     /** The expected HashKV, which comes from the object named by `key` or from the running cluster. */
     expected: hashField(),
-    /** HashKV of the rebuilt chain; absent when it was not computed. */
+    /** The HashKV of the database that the test restore built. It is absent if it was not computed. */
     found: hashField().exactOptional(),
     outcome: z.enum(['equal', 'different', 'unusable']),
     reason: reasonField().exactOptional(),
@@ -52,8 +52,8 @@ const differenceField = lazily(() =>
     /** The delta that contains the revision. */
     delta: keyField().exactOptional(),
     /**
-     * The RevisionDigest of the revision's changes in the snapshot. The corresponding digest for the delta follows. A digest is null if its
-     * object has no changes for the revision.
+     * `fullDigest` is the digest of this revision's changes in the snapshot, and the next field is the same digest for the delta. A digest
+     * is null if that object has no changes for the revision.
      */
     fullDigest: sha256Field().nullable(),
     deltaDigest: sha256Field().nullable(),
@@ -100,8 +100,8 @@ export const proofRecordSchema = lazily(() =>
     /** The full snapshot that was checked for consistency, or from which the test restore started. */
     full: keyField(),
     /**
-     * The compared revisions, both inclusive. For a test restore, they are the revisions that the chain restores. The range is empty if
-     * `to` is below `from`.
+     * The range of revisions that was verified, including `from` and `to`. For a test restore, these are the revisions that the snapshot
+     * and its deltas can restore. The range is empty if `to` is below `from`.
      */
     from: countField(),
     to: countField(),

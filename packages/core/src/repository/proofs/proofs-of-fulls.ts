@@ -9,7 +9,7 @@ export interface ListedProof extends Omit<ProofEntry, 'verdict'> {
   record?: ProofRecord | undefined;
 }
 
-/** Returns a function that looks up the verification results of a full snapshot, in the given order. */
+/** Returns a function that looks up the verification results of a full snapshot. The results keep the order that they have in `listed`. */
 export function proofsOfFulls(listed: readonly ListedProof[] = []): (full: FullEntry) => ListedProof[] {
   const byFull = Map.groupBy(listed, fullId);
   return (full) => byFull.get(fullId(full)) ?? [];

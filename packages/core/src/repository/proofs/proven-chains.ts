@@ -18,8 +18,9 @@ type IsClusterFull = (fullKey: string) => Promise<boolean>;
 const PROOFS_READ_MAX = 5;
 
 /**
- * Finds the chains that passed a test restore. For each full snapshot, the newest conclusive test decides. An inconclusive (`open`) test
- * does not cancel an earlier result, because it found the chain intact and only had no hash to compare with.
+ * Finds the chains (full snapshots with their deltas) that passed a test restore. For each full snapshot, the newest conclusive test
+ * decides. An inconclusive (`open`) test does not cancel an earlier result, because it found the backups intact and only had no hash to
+ * compare with.
  * @param entries All verification results, newest first.
  * @param fulls One entry for each full snapshot to examine.
  */
@@ -59,7 +60,8 @@ export async function downgradeIfUnconfirmed(
 
 /**
  * Returns the highest revision of a test restore that a hash from the cluster confirmed, or undefined. Older versions of etcd-ops did not
- * record this revision. They may also have mistaken snapshots built from other backups for snapshots taken from the cluster.
+ * record this revision, so it is derived from their comparisons. Those comparisons are checked again, because older versions could mistake
+ * a snapshot built from other backups for one taken from etcd.
  */
 async function findProvenEnd(
   { verdict, provenTo, comparisons = [] }: ProofRecord,

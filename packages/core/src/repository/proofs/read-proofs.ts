@@ -40,7 +40,7 @@ export interface Proofs {
    * compared the restore only with snapshots derived from the same backups. Such a result is changed to `open` here.
    */
   chains: StoredProof[];
-  /** The failed consistency checks, and the other checks in the same timelines, newest first. */
+  /** The failed consistency checks, and the other consistency checks in the same backup histories (timelines), newest first. */
   edges: StoredProof[];
   /**
    * The backup chains (full snapshots with their deltas) that passed a test restore, most recently tested first. Retention keeps the most
@@ -73,7 +73,10 @@ const EDGES_READ_MAX = 200;
  */
 const OPEN_EDGES_READ_MAX = 5;
 
-/** Lists all verification results by timeline and then by the revision of their snapshot, oldest first. It does not read the records. */
+/**
+ * Lists all verification results, without reading the records. They are sorted by the backup history (timeline) and then by the revision of
+ * their snapshot, oldest first.
+ */
 export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
   const entries: ProofEntry[] = [];
   for await (const { key } of store.list(proofPrefix(cluster), withSignal(options))) {
@@ -214,9 +217,9 @@ export async function readDoubts(
 }
 
 /**
- * Selects the consistency checks that determine which objects are suspect. It selects all failed checks, however old, because a later pass
- * does not clear a failure. It also selects the checks of the nearest snapshots in the same timeline, because those snapshots were compared
- * with the same revisions.
+ * Selects the consistency checks that determine which objects are suspect. It selects all failed checks, however old, because a later
+ * successful check of other revisions does not clear a failure. It also selects the checks of the snapshots nearest to each failed one,
+ * because those snapshots may have been compared with the same deltas.
  */
 function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');

@@ -60,9 +60,9 @@ interface BrokenChain {
 }
 
 /**
- * Assigns each newly damaged object to the full snapshot whose restores it breaks. Readers use only the newest test restore record of a
- * snapshot, and a record can name only one object. For each snapshot, this function therefore records only the earliest damaged delta, and
- * only if no earlier delta is already known to be damaged.
+ * Assigns each newly damaged object to the full snapshot whose restores it breaks. Only the newest test restore record of a snapshot is
+ * ever read, and a record can name only one damaged object. So for each snapshot, this function selects only the damaged delta with the
+ * lowest revisions. It selects nothing if a delta before that one is already recorded as damaged.
  */
 function brokenChains(
   { fulls, deltas }: TimelineInventory,

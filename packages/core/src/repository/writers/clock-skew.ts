@@ -44,13 +44,14 @@ export class SkewMeter {
 
   /**
    * Compares this host's clock with the store's timestamp of an object that was written between `began` and now. A slow response or a
-   * stalled process widens that interval, but cannot cause a false skew. If the interval is too wide to show whether the clocks differ, the
-   * measurement is ignored.
+   * stalled process makes that interval longer and the measurement less precise, but never makes it report a skew that does not exist. If
+   * the interval is too long to show whether the clocks differ, the measurement is ignored.
    * @returns whether a period of clock skew has begun or ended.
    */
   note(began: ClockReading, storedMs: number): boolean {
     const ended = this.#read();
-    // A cache in front of the store may return the timestamp of the previous write.
+    // Ignore the measurement if the host's clock jumped, or if the timestamp is unchanged. A cache in front of the store may return the
+    // timestamp of the previous write.
     if (hasStepped(began, ended) || storedMs === this.#storedMs) return false;
     const leastMs = began.wallMs - storedMs - ROUNDING_MS;
     const mostMs = ended.wallMs - storedMs + ROUNDING_MS;

@@ -62,7 +62,8 @@ export async function saveFence(store: ObjectStore, of: FencedWriter, fence: Fen
 }
 
 /**
- * Lifts a fence. The record is overwritten before it is deleted, because a daemon's credentials may not permit deletions.
+ * Lifts a fence, so that the fenced daemon may write to the repository again. The fence record is first overwritten and then deleted.
+ * Overwriting is enough to lift the fence, which matters because a daemon's credentials may not permit deletions.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function liftFence(store: ObjectStore, of: FencedWriter): Promise<void> {

@@ -23,7 +23,8 @@ export type ListedWriter = ObjectInfo & { writer: string };
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
   /**
-   * Set if the daemon that wrote this heartbeat has fenced the reading daemon (barred it from writing). The heartbeat then never expires.
+   * Set if the daemon that wrote this heartbeat has fenced the local daemon (barred it from writing). The local daemon then treats the
+   * heartbeat as never expiring.
    */
   fence?: FenceRecord;
 }
@@ -80,8 +81,8 @@ export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: numbe
 }
 
 /**
- * Returns how long etcd had been unreachable when a daemon last renewed its heartbeat record. For records from version 0.6 and earlier, the
- * calculation has to compare two different clocks.
+ * Returns how long etcd had been unreachable when a daemon last renewed its heartbeat record. Records from etcd-ops 0.6 and earlier do not
+ * store this duration. For those, it is computed from a time by the host's clock and a time by the store's clock.
  */
 export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
   return record.silentMs ?? modifiedAtMs - Date.parse(record.seenAt);
@@ -105,7 +106,7 @@ export function storingMs(deltaPeriodMs: number): number {
 
 /**
  * Returns whether a daemon that stopped cleanly may just be restarting. The result is false if the daemon ran on this machine and its
- * process is known to have exited. The same exception applies to the heartbeat of a crashed daemon.
+ * process is known to have exited. `isLiveWriter` makes the same exception for a crashed daemon whose heartbeat has not expired yet.
  */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
@@ -139,7 +140,8 @@ export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<voi
 }
 
 /**
- * Records that a suspended backup has been removed permanently.
+ * Updates a daemon's heartbeat record to show that the cluster's backups, which were only suspended, have now been removed from the
+ * configuration permanently.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise<void> {
@@ -186,10 +188,10 @@ export async function withFencingWriter(
 }
 
 /**
- * Looks for other active daemons when `writer` has no valid heartbeat record in the repository. It is used by services that only
- * occasionally upload or delete objects, and that rely on the watcher service to renew the heartbeat. To compute a record's age, the
- * current time is taken from this host's clock or the store's newest timestamp, whichever is later. If `returning` is set, daemons that may
- * just be restarting are included.
+ * Looks for other active daemons, if the caller's own daemon or fleet (`writer`) has no valid heartbeat record in the repository. It is
+ * used by services that only occasionally upload or delete objects, and that rely on the watcher service to renew the heartbeat. To compute
+ * a record's age, the current time is taken from this host's clock or the store's newest timestamp, whichever is later. If `returning` is
+ * set, daemons that may just be restarting are included.
  */
 export async function otherWriters(
   store: ObjectStore,

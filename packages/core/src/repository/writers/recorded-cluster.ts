@@ -20,7 +20,7 @@ export interface RecordedCluster {
   members: RecordedMember[];
   /** The most recently removed members, oldest first. */
   former: RecordedMember[];
-  /** The etcd endpoints that the daemons use. A loopback address among them may refer to another host. */
+  /** The etcd endpoints that the daemons use. A loopback address in this list refers to that daemon's host, which may not be this host. */
   endpoints: string[];
   /** The etcd endpoints of the daemons that ran on this host. */
   localEndpoints: string[];
@@ -47,7 +47,8 @@ export async function readRecordedCluster(
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
   // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
-  // Versions up to 0.4 read the member list only at their first start, so a recent heartbeat may contain an outdated list.
+  // etcd-ops up to 0.4 read the member list only at its first start, so even a recent heartbeat from such a version may contain an outdated
+  // list.
   const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
   const newest = records
     .filter(({ members = [] }) => members.length > 0)

@@ -97,7 +97,8 @@ export interface Standbys {
   active?: StandbyRecord | undefined;
   waiting: StandbyRecord[];
   /**
-   * The hosts whose records had expired when the active daemon last renewed its own record. This comparison uses only the store's clock.
+   * The hosts whose heartbeats had already expired when the active daemon last renewed its own heartbeat. Both times come from the store's
+   * clock, so the clocks of the hosts do not matter.
    */
   dead: string[];
 }

@@ -14,7 +14,7 @@ const WRITER_ID = /^[0-9a-f]{16}$/;
  * versions of etcd-ops and bucket lifecycle rules treat both kinds alike.
  */
 export const STANDBY_ID_PREFIX = '57a4db10';
-/** Maximum TTL of a record. */
+/** The maximum TTL of a daemon's heartbeat record. */
 const WRITER_TTL_MS_MAX = 86_400_000;
 const LIST_MAX = 100;
 
@@ -24,7 +24,7 @@ function membersField() {
     name: z.string().max(1_000),
     id: idField(),
     peerUrls: urls,
-    /** Versions up to 0.4 recorded neither of these two fields. */
+    /** etcd-ops up to 0.4 recorded neither this field nor the next one. */
     clientUrls: urls.exactOptional(),
     isLearner: z.boolean().exactOptional(),
   });
@@ -42,7 +42,10 @@ export const writerRecordSchema = lazily(() =>
     kind: z.literal('writer'),
     cluster: z.string().min(1).max(200),
     writer: z.string().regex(WRITER_ID),
-    /** `claims`: about to write, and still checking for other writers. `writes`: active. `ended`: stopped cleanly. */
+    /**
+     * The daemon's state. `claims`: it is about to write, and is still checking for other active daemons. `writes`: it is active. `ended`:
+     * it has stopped cleanly.
+     */
     state: z.enum(['claims', 'writes', 'ended']),
     /** The host and process that last wrote this record. It is shown to users. */
     host: textField(),
@@ -70,7 +73,7 @@ export const writerRecordSchema = lazily(() =>
     auth: z
       .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
-    /** The timeline to which the daemon uploads. */
+    /** The number of the backup history (timeline) to which the daemon uploads. */
     timeline: timelineField(),
     /**
      * The first timeline (backup history) that this daemon wrote. Two daemons that began with different timelines back up different
@@ -95,8 +98,9 @@ export const writerRecordSchema = lazily(() =>
     /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
     deltaPeriodMs: countField().exactOptional(),
     /**
-     * Set by a daemon that runs its own NATS server. `count` grows each time the heartbeat is renewed, which lets a daemon detect that its
-     * state directory is outdated. The random `nonce` lets it detect that its host was cloned.
+     * Set by a daemon that runs its own NATS server. `count` grows each time the heartbeat is renewed, and `nonce` is random. By comparing
+     * `count` with its state directory, a daemon detects that the directory is an outdated copy. By comparing `nonce`, it detects that its
+     * host was cloned.
      */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /**
@@ -109,7 +113,10 @@ export const writerRecordSchema = lazily(() =>
      * a different cluster.
      */
     isRemoved: z.boolean().exactOptional(),
-    /** Set with `isRemoved` if the cluster's EtcdBackup still exists. The removal then does not permit a fenced daemon to take over. */
+    /**
+     * Set together with `isRemoved` if the cluster's EtcdBackup resource still exists, so that the backups are only suspended. A fenced
+     * daemon (one that is barred from writing) may then not take over the repository.
+     */
     isSuspended: z.boolean().exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
@@ -128,7 +135,7 @@ export function encodeWriter(record: WriterRecord): Buffer {
   return encodeDocument(KIND, record);
 }
 
-/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+/** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeWriter(bytes: Uint8Array): WriterRecord {
   return decodeDocument(KIND, bytes);
 }
@@ -139,7 +146,7 @@ export interface WriterKeyFacts {
   writer: string;
 }
 
-/** Returns `<cluster>/writer/<16 hex>.json`. */
+/** Returns `<cluster>/writer/<16 hex>.json`, the key of a daemon's heartbeat record. */
 export function writerKey({ cluster, writer }: Omit<WriterKeyFacts, 'kind'>): string {
   return `${writerPrefix(cluster)}${writer}.json`;
 }

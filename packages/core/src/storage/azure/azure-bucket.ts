@@ -287,7 +287,10 @@ function pageAt({ next }: PageOptions): { maxPageSize: number; continuationToken
   return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
-/** Returns the listing options for a page. `startFrom` includes the given name itself, and later pages use the marker instead. */
+/**
+ * Returns the listing options for one page. Azure's `startFrom` is inclusive, and is used only for the first page. Later pages use the
+ * continuation marker.
+ */
 function rangeOf(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
   return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }

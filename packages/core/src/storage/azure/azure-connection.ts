@@ -26,7 +26,9 @@ import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-
  * newest version, which Azure's sovereign clouds and Azurite support only months later.
  */
 const SERVICE_VERSION = '2026-02-06';
-/** Source: "Authorize with Shared Key", on the Date header. */
+/**
+ * Azure rejects a request whose date differs from its own clock by more than this. Source: "Authorize with Shared Key", on the Date header.
+ */
 const CLOCK_SKEW_MS_MAX = 15 * 60_000;
 
 /** An error that carries a signed request out of the Azure SDK. A replacement HTTP client throws it instead of sending the request. */
@@ -56,7 +58,10 @@ const versionPolicy: RequestPolicyFactory = {
 export class AzureConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
-  /** The client caches its token until the token expires. An account key or a SAS is read again for each request. */
+  /**
+   * The credentials that can be refreshed. Only a token is cached, until it expires. An account key or a SAS token is read again for each
+   * request.
+   */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS'],
     renew: async () => {

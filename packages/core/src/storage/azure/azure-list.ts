@@ -38,8 +38,8 @@ function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: stri
   if (!/<Blobs[\s/>]/.test(text)) throw new WrongAnswer('a list without blobs');
   const [head = '', ...entries] = text.split('<Blob>');
   const next = element(entries.at(-1) ?? head, 'NextMarker') || element(head, 'NextMarker');
-  // Accounts with a hierarchical namespace also list directories, which are skipped. Encoded names are skipped too, because they contain
-  // characters that no valid key has.
+  // Accounts with a hierarchical namespace also list directories, which are skipped. Names that Azure had to encode are skipped too,
+  // because they contain characters that etcd-ops never uses in an object key.
   const blobs = entries.filter(
     (blob) => element(blob, 'ResourceType') !== 'directory' && !blob.includes('<Name Encoded="true"'),
   );

@@ -143,7 +143,8 @@ async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> 
   const values = withConnectionString(Object.fromEntries(Object.entries(all).filter(([, value]) => value !== '')));
   const tokenPath = values['tokenPath'] ?? (values['token'] === undefined ? undefined : join(files.path, 'token'));
   if (tokenPath !== undefined) return { ...values, tokenPath };
-  // An empty key, or a folder meant for another provider, must not silently fall back to the machine's identity.
+  // The credential files contain neither an account key nor a SAS token. The key may be empty, or the folder may be meant for another
+  // provider. This must not silently fall back to the machine's identity.
   if (values['storageKey'] === undefined && values['sasToken'] === undefined) {
     if (blank.length > 0) throw unusable(`In ${files.path}, ${blank.join(' and ')} must not be empty`);
     if (values['endpoint'] === undefined) files.require(values, ['storageAccount']);

@@ -1,8 +1,8 @@
 import { plainValue } from '../../base/plain-value.ts';
 
-/** A line copied from a shell: `export AWS_ACCESS_KEY_ID=...`, `set X=...`, `$env:X = ...`. */
+/** Matches a line that was copied from a shell: `export AWS_ACCESS_KEY_ID=...`, `set X=...` or `$env:X = ...`. */
 const SHELL_LINE = /^(?:export\s+|declare\s+-x\s+|setx?\s+|\$env:)[A-Za-z_]\w*\s*[=\s]\s*(.*)$/i;
-/** A line with a name: `accessKeyID: ...`, `AWS_ACCESS_KEY_ID=...` */
+/** Matches a value that is preceded by its name, such as `accessKeyID: ...` or `AWS_ACCESS_KEY_ID=...`. */
 const NAMED_LINE = /^["']?([A-Za-z_]\w*)["']?\s*[:=]\s*(.+)$/;
 /** Prefixes of permanent and temporary access keys of Alibaba Cloud and Amazon. */
 const KNOWN_ID = /^(?:LTAI|STS\.|AKIA|ASIA)[A-Za-z0-9.]+$/;
@@ -46,7 +46,7 @@ export function withoutBase64(values: Readonly<Record<string, string>>): Readonl
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, fromBase64(value) ?? value]));
 }
 
-/** Returns undefined unless the text is the base64 of one printable word. */
+/** Decodes base64 text. Returns undefined unless the result is printable text without spaces. */
 function fromBase64(value: string): string | undefined {
   const bytes = Buffer.from(value, 'base64');
   if (value === '' || bytes.toString('base64') !== value) return undefined;

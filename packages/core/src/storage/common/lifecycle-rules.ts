@@ -15,7 +15,7 @@ export function worstTransition<Transition extends { storageClass: string | unde
 
 type Found = { [Field in keyof LifecycleRule]: LifecycleRule[Field] | undefined };
 
-/** Returns the rule without unset fields. */
+/** Returns a bucket lifecycle rule without its undefined fields. */
 export function definedOnly(found: Found & Pick<LifecycleRule, 'id' | 'prefix'>): LifecycleRule {
   const set = Object.entries(found).filter(([, value]) => value !== undefined);
   return { ...Object.fromEntries(set), id: found.id, prefix: found.prefix };

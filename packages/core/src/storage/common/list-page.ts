@@ -1,7 +1,7 @@
 import type { ObjectInfo } from './object-store.ts';
 import { rootElement } from './wrong-answer.ts';
 
-/** Encoding of names in a list: URL encoding (requested from OSS), or XML entities. */
+/** How object names are encoded in a listing response: with URL encoding (which is requested from OSS), or with XML entities. */
 export type ListedNames = 'url' | 'xml';
 
 export interface ListPage {
@@ -34,7 +34,7 @@ export function parseListPage(body: Buffer, names: ListedNames): ListPage {
     at = text.indexOf('<Contents>', end);
     if (at < 0) tail = head + text.slice(end);
   }
-  // Fields of the whole page come before or after the objects.
+  // The XML elements that describe the whole page, such as `IsTruncated`, may come before or after the objects.
   if (element(tail, 'IsTruncated') !== 'true') return { objects };
   const next = element(tail, 'NextContinuationToken');
   if (next === undefined || next === '') throw new Error('a truncated list has no continuation token');

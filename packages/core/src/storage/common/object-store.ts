@@ -26,7 +26,9 @@ export interface ListOptions {
   isIgnored?: ((key: string) => boolean) | undefined;
   /** Set if the caller keeps the whole list. A store MAY then fetch all pages first, so that out-of-order pages cannot fail the call. */
   readsAll?: boolean;
-  /** The maximum number of keys per page. A store check sets it low to test pagination with few objects. A store MAY ignore it. */
+  /**
+   * The maximum number of keys per page. The self-test of a store sets it low, to test pagination with few objects. A store MAY ignore it.
+   */
   pageKeysMax?: number;
   signal?: AbortSignal;
 }
@@ -100,8 +102,8 @@ export interface LifecycleRule {
   /** Days after which a version that was deleted or replaced is removed for good, unless it is locked. */
   expireVersionsAfterDays?: number;
   /**
-   * Whether all noncurrent versions are eventually deleted. The field is set only if this cannot be inferred from
-   * `expireVersionsAfterDays`.
+   * Whether all noncurrent object versions are eventually deleted. The field is set only if `expireVersionsAfterDays` does not already
+   * answer that question.
    */
   expiresAllVersions?: boolean;
   /**
@@ -119,7 +121,7 @@ export interface BucketFacts {
     defaultDays?: number;
     /** Set if the store does not report whether new objects are locked by default. */
     isDefaultUnknown?: boolean;
-    /** New objects get an event hold, which lasts until it is released. */
+    /** Set if new objects get an event-based hold, which prevents their deletion until the hold is released. */
     hasDefaultHold?: boolean;
   };
   lifecycle?: LifecycleRule[];
@@ -138,16 +140,15 @@ export interface BucketFacts {
  * - A store retries by itself whatever may succeed later; its errors are final for this call.
  */
 export interface ObjectStore {
-  /** Description for people: `Local /var/backups/etcd`, `S3 backups/prod at https://s3.example.com`. Contains no secret. */
+  /** A description for users, such as `Local /var/backups/etcd` or `S3 backups/prod at https://s3.example.com`. It contains no secret. */
   readonly description: string;
   readonly capabilities: StoreCapabilities;
   /** Set for a read-only view of the store at an earlier time (`storeAsOf`). */
   readonly asOfMs?: number | undefined;
 
   /**
-   * Stores a small object from memory. With `ifAbsent`, an existing object is kept and the result is `exists`. A write that must not
-   * overwrite an object, such as a commit, has to use this method. The other methods may use a multipart upload, which not every store can
-   * make conditional.
+   * Stores a small object from memory. With `ifAbsent`, an existing object is kept and the result is `exists`. A write that must never
+   * overwrite an object has to use this method. The other methods may use a multipart upload, which not every store can make conditional.
    */
   put(key: string, body: Uint8Array, options?: WriteOptions & { ifAbsent?: boolean }): Promise<'created' | 'exists'>;
   /** Stores a local file of any size with bounded memory. With `move`, the store MAY move the file instead of copying it. */
@@ -166,8 +167,8 @@ export interface ObjectStore {
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
   list(prefix: string, options?: ListOptions): AsyncIterable<ObjectInfo>;
   /**
-   * Lists the folders below a prefix. `listFolders` normally skips from one folder to the next, which requires listings in byte order. A
-   * store that cannot guarantee that order provides this method instead.
+   * Lists the folders below a prefix. This method is optional, because `listFolders` can find the folders by listing the first key after
+   * each one. That technique requires listings in byte order, so a store that cannot guarantee this order provides this method instead.
    */
   folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**
@@ -178,12 +179,15 @@ export interface ObjectStore {
 
   /**
    * Removes what interrupted uploads have left below `prefix`: temporary files and uploaded parts, which listings do not show. An upload
-   * that received data within `olderThanMs` is kept, however long ago it began. The limit must be far above the longest pause of a running
-   * upload.
+   * that received data within `olderThanMs` is kept, however long ago it began. `olderThanMs` must therefore be far longer than any pause
+   * in a running upload.
    * @returns the number of leftovers removed.
    */
   sweepAbandoned?(prefix: string, options: SweepOptions): Promise<number>;
-  /** Returns the store's protection of an object; undefined when there is none. Only with `capabilities.objectLock`. */
+  /**
+   * Returns the lock that protects an object from deletion, or undefined if there is none. This method exists only if
+   * `capabilities.objectLock` is set.
+   */
   objectLock?(key: string, version?: VersionChoice): Promise<ObjectLock | undefined>;
   /**
    * Locks an object, or extends its lock. The call fails if the bucket cannot lock individual objects. Callers MUST NOT request an earlier
@@ -191,7 +195,9 @@ export interface ObjectStore {
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
   extendLock?(key: string, lock: LockExtension, version?: VersionChoice): Promise<void>;
-  /** Present if the provider can keep versions, whether or not this bucket does. */
+  /**
+   * Access to old object versions. It is present if the provider supports versioning, even if versioning is not enabled for this bucket.
+   */
   readonly versions?: StoreVersions | undefined;
   /** Reads the bucket's settings, for a check of the configuration. */
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;

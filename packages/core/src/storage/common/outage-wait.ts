@@ -24,9 +24,9 @@ type OutageWait = OutageContext & { isOver: boolean };
 const waits = new AsyncLocalStorage<OutageWait>();
 
 /**
- * Runs `work` so that its reads keep retrying during an outage of a remote store. The setting applies to the work and not to the store,
- * because health checks share the store and must fail quickly. Retries are not extended if the store has never served a request, or if it
- * has `retryDeadlineMs` set.
+ * Runs `work` so that its reads keep retrying during an outage of a remote store. The longer retries apply only to `work`, and not to
+ * everything that uses the store, because health checks use the same store and must fail quickly. Retries are not extended if the store has
+ * never served a request, or if it has `retryDeadlineMs` set.
  */
 export async function outlastOutages<Result>(
   { signal, onProgress }: OutageContext,

@@ -92,7 +92,7 @@ export async function withStreamParts<Result>(
     return await work(streamParts(iterator, bytesMax), bytesMax);
   } finally {
     const closing = iterator.return?.().catch(() => undefined);
-    // After an abort, the closing is not awaited, because a stalled source may take long to close.
+    // After an abort, do not wait for the source to close, because a stalled source may take a long time to do so.
     if (signal?.aborted !== true) await closing;
   }
 }
@@ -124,7 +124,10 @@ function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartR
   });
 }
 
-/** @throws CANCELLED, or the error of `toError`, as soon as the signal is aborted; the promise itself continues. */
+/**
+ * Waits for a promise, but stops waiting as soon as the signal is aborted. The promise's work continues.
+ * @throws CANCELLED, or the error from `toError`, if the signal is aborted.
+ */
 export async function unlessAborted<Result>(
   coming: Promise<Result>,
   signal: AbortSignal | undefined,

@@ -8,9 +8,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /**
  * Returns the `proxyEnv` option of Node's HTTP agents for an endpoint and its subdomains. It is empty for a direct connection.
  *
- * This function applies the proxy rules itself, because Node's rules differ from those of curl, Go and Amazon's SDKs. Those match a
- * NO_PROXY name against the whole domain, support ranges such as 10.0.0.0/8, and assume HTTP for a proxy without a scheme. Node's agents do
- * none of this. Lower-case environment variables take precedence, as in curl.
+ * This function applies the proxy rules itself, because Node's rules differ from those of curl, Go and Amazon's SDKs. In those tools, a
+ * NO_PROXY name also matches its subdomains, NO_PROXY may contain ranges such as 10.0.0.0/8, and a proxy without a scheme uses HTTP. Node's
+ * agents support none of this. Lower-case environment variables take precedence, as in curl.
  */
 export function proxyEnvironment(endpoint: string, env: Environment): Record<string, string> {
   const named = namedProxy(endpoint, env);

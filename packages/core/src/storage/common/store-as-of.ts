@@ -20,7 +20,8 @@ const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 /**
  * Returns a view of a versioned store as it was at a given time, by the store's clock. Nothing can be written or deleted through the view,
  * but locks can be read and extended. Closing the view closes the store.
- * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions. Otherwise its current content would be mistaken for its past content.
+ * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions. Without this error, the store's current content would be mistaken for
+ * its past content.
  */
 export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<OpenedStore> {
   const { versions } = store;

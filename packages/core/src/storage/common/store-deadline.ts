@@ -3,7 +3,7 @@ import { isTimedOut } from '../../base/response-timer.ts';
 
 /**
  * If a call was cancelled because the caller's deadline expired, converts the error into a store timeout. Returns other errors unchanged.
- * The conversion happens above the circuit breaker, so the breaker does not count a short deadline as an outage.
+ * The store's circuit breaker sees only the unconverted error, so it does not mistake a short deadline for an outage.
  */
 export function explainDeadline(
   error: unknown,

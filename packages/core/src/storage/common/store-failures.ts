@@ -217,7 +217,7 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
 
 /**
  * Returns the error for a download whose bytes do not match the checksum that the store reported.
- * @param mismatch Completes the sentence: `its CRC-64 is 1, not 2`.
+ * @param mismatch The end of the error message, such as `its CRC-64 is 1, not 2`.
  */
 export function changedOnItsWay(key: string, { from, mismatch }: { from: string; mismatch: string }): EtcdOpsError {
   return new EtcdOpsError('OBJECT_DAMAGED', {

@@ -93,7 +93,8 @@ export class StoreHttp {
       socket.once('connect', stop).once('close', stop);
     });
     outgoing.setTimeout(idleTimeoutMs, () => {
-      // Unread data means that our reader is slow, not that the server has stopped sending.
+      // If received data is still waiting to be read, the connection is idle only because this process reads slowly. That is not a timeout
+      // of the server.
       if ((response()?.readableLength ?? 0) > 0) {
         outgoing.setTimeout(idleTimeoutMs);
         return;

@@ -34,13 +34,13 @@ export type StoreOperation = (typeof STORE_OPERATIONS)[number];
 export type StoreOutcome = 'ok' | 'not-found' | 'failed';
 
 export interface StoreMeter {
-  /** An operation has begun. */
+  /** Called when an operation on the store begins. */
   began?(): void;
   /** Called when a chunk of a stream, or an entry of a listing, has arrived. */
   received?(bytes: number): void;
-  /** An operation has finished. `bytes`: size of the transferred object content. */
+  /** Called when an operation has finished. `bytes` is the size of the object content that was transferred. */
   operated(operation: StoreOperation, outcome: StoreOutcome, facts: { seconds: number; bytes: number }): void;
-  /** A single request failed and will be retried. */
+  /** Called when a single request has failed and will be retried. */
   retried(request: RequestName): void;
 }
 

@@ -138,7 +138,10 @@ const remoteFields = lazily(() => ({
   credentials: credentialsSchema().exactOptional(),
   /** Encryption at rest by the store. */
   sse: encryptionSchema().exactOptional(),
-  /** Minimum part size of a multipart upload; parts grow when there would be too many. Smaller objects are uploaded in one piece. */
+  /**
+   * The minimum part size of a multipart upload. Larger parts are used if there would otherwise be too many. An object below this size is
+   * uploaded with a single request.
+   */
   partBytes: z.number().int().min(PART_BYTES_MIN).max(PART_BYTES_MAX).exactOptional(),
   /** The maximum number of parts of one object that are uploaded in parallel. An upload needs this number times the part size in memory. */
   partsInFlightMax: z.number().int().min(1).max(64).exactOptional(),
@@ -182,7 +185,7 @@ function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProvid
   // command.
   const settings = REMOTE_PROVIDERS[name].settings({ boolean: z.boolean, enum: z.enum, string: z.string });
   const fields = { provider: z.literal(name), ...remoteFields(), ...endpoint, ...settings };
-  // The compiler does not see that the name and the settings belong to the same provider.
+  // The cast is needed because the compiler does not see that `name` and `settings` belong to the same provider.
   return z.strictObject(fields) as RemoteSchemas[RemoteProviderName];
 }
 

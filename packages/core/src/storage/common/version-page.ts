@@ -9,8 +9,8 @@ export interface VersionPage {
 }
 
 /**
- * The start of a page of versions. It is the token `next` from the previous page if there is one, and otherwise the position after the key
- * `after`.
+ * Where a page of object versions starts. If the previous page returned a continuation token (`next`), that token is used. Otherwise the
+ * page starts after the key `after`.
  */
 export interface VersionPlace {
   after?: string | undefined;
@@ -21,8 +21,8 @@ const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
 
 /**
  * Parses a page of ListObjectVersions, which has the same format in S3 and OSS. The SDKs' parsers are not used, because they put versions
- * and delete markers into separate lists. That loses the order of entries from the same second.
- * @throws WrongAnswer when it is not a list as these services write it.
+ * and delete markers into separate lists. The order of a version and a delete marker from the same second would then be lost.
+ * @throws WrongAnswer if the body is not a valid listing of S3 or OSS.
  */
 export function parseVersionPage(body: Buffer): VersionPage {
   const text = body.toString('utf8');

@@ -5,8 +5,8 @@ const TAIL_BYTES_MAX = 256;
 const NAME_CHARACTERS_MAX = 64;
 
 /**
- * An HTTP response that the store's API does not define for the request, such as a proxy's sign-in page with status 200. It must not be
- * read as an empty listing or a successful write. `message` describes what arrived.
+ * Thrown for an HTTP response that the store's API does not define for the request, such as a proxy's sign-in page with status 200. Such a
+ * response must not be mistaken for an empty listing or a successful write. `message` describes what arrived.
  */
 export class WrongAnswer extends Error {
   override readonly name = 'WrongAnswer';
@@ -29,7 +29,10 @@ export interface DefinedAnswer {
   body: 'none' | 'object' | { element: string; alias?: string };
 }
 
-/** @throws WrongAnswer unless a successful response matches the definition. `body` may be empty if it is an object. */
+/**
+ * Checks a successful response against what the store's API defines for the request. For a download, the caller need not pass the body.
+ * @throws WrongAnswer if the response does not match.
+ */
 export function assertDefined(answer: WireAnswer, defined: DefinedAnswer): void {
   const { status, headers, body } = answer;
   if (!defined.status.includes(status)) throw new WrongAnswer(`${describeAnswer(answer)} with the status ${status}`);

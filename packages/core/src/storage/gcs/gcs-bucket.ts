@@ -116,8 +116,8 @@ export class GcsBucket implements RemoteBucket {
       },
     );
     if (typeof outcome === 'string') return this.#requireBucket<'created'>(`Writing ${key}`, outcome);
-    // Check that the object really exists, because an organisation or bucket policy can also cause the status 412. Source: "HTTP status and
-    // error codes for JSON".
+    // The status 412 normally means that the object already exists. Check that it really does, because an organisation or bucket policy can
+    // cause the same status. Source: "HTTP status and error codes for JSON".
     if ((await this.stat(key, { signal })) !== undefined) return 'exists';
     throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
   }
@@ -220,8 +220,8 @@ export class GcsBucket implements RemoteBucket {
     if (typeof stored === 'number') return stored;
     if (stored !== 'gone') {
       if (Number(stored.size) === total?.bytes && stored.crc32c === checksum) return 'complete';
-      // Delete the corrupt object. Google itself rejects an upload with a wrong checksum, but an emulator ignores the checksum, and may
-      // append a retried piece twice.
+      // Delete the corrupt object. Google itself rejects an upload with a wrong checksum. An emulator ignores the checksum, and may append
+      // a retried chunk of the upload twice.
       await this.#delete(key, { signal, versionId: stored.generation });
     }
     const detail =

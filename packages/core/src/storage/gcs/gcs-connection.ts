@@ -58,7 +58,10 @@ export class GcsConnection implements Dialect {
     return await this.http.call({ method, url, headers: { ...headers, ...authorization }, body }, call);
   }
 
-  /** Source: "HTTP status and error codes for JSON". */
+  /**
+   * Parses an error response of Cloud Storage. Returns undefined if the response did not come from that service. Source: "HTTP status and
+   * error codes for JSON".
+   */
   refusalOf(answer: HttpAnswer): ServiceRejection | undefined {
     const { status, headers, body } = answer;
     const error = jsonOf(answer)?.['error'] as

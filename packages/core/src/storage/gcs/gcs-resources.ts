@@ -118,8 +118,8 @@ export function lockOf(object: GcsObject): ObjectLock | undefined {
 }
 
 /**
- * Sets the mode of a lock that comes from the bucket's retention policy. If the bucket's metadata cannot be read, the weaker mode,
- * `governance`, is assumed.
+ * Sets the mode of a lock that comes from the bucket's retention policy. If the bucket's metadata cannot be read, the mode is assumed to be
+ * `governance`, which is the weaker of the two modes.
  */
 export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undefined): ObjectLock {
   const mode = bucket?.retentionPolicy?.isLocked === true ? 'compliance' : 'governance';

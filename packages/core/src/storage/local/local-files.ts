@@ -95,7 +95,7 @@ export async function renameOnDevice(from: string, to: string): Promise<boolean>
   }
 }
 
-/** Returns false when the file did not exist. */
+/** Deletes a file. Returns false if the file did not exist. */
 export async function unlinkIfThere(path: string): Promise<boolean> {
   try {
     await unlink(path);

@@ -27,7 +27,8 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   const names = (await limit(() => readEntries(directory), signal))
     .map(sortName)
     .filter((name) => isWanted(prefix + name, after) && isIgnored?.(prefix + name) !== true);
-  // A directory is sorted with its trailing slash, which gives the order `a-b`, `a/b`, `a0`. Keys are ASCII, so this is byte order.
+  // Sort each directory's name with a trailing slash, so that the keys come out in the order `a-b`, `a/b`, `a0`. Keys are ASCII, so
+  // comparing them as strings gives byte order.
   names.sort((left, right) => (left < right ? -1 : 1));
   for (let index = 0; index < names.length;) {
     throwIfAborted(signal, 'Listing', prefix);

@@ -64,8 +64,8 @@ export class DirectoryMaker {
   }
 
   /**
-   * Creates the directory and its missing parents step by step, so that nothing is created behind a symbolic link. Each new entry is synced
-   * in its parent: otherwise a power failure could remove the directory with the synced files in it.
+   * Creates the directory and its missing parents one at a time, so that no symbolic link is followed. After each step, the parent
+   * directory is synced. Otherwise a power failure could remove the new directory, together with the files that were synced in it.
    */
   async make(relative: string): Promise<string> {
     const existing = await checkedDirectory(this.#root, relative);

@@ -215,7 +215,7 @@ export class LocalStore implements ObjectStore {
     if (this.#keepsReserve && !key.endsWith('.json')) await requireObjectRoom({ key, folder: dirname(path) }, bytes);
   }
 
-  /** Returns false when the file is on another device and must be copied. */
+  /** Moves a file into the store. Returns false if the file is on another device, and must be copied instead. */
   async #move(path: string, key: string, bytes: number): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
     const target = join(directory, basename(key));
@@ -253,8 +253,9 @@ export class LocalStore implements ObjectStore {
   }
 
   /**
-   * Runs a long write. It waits until the file system responds, but the write itself does not count against the limit on concurrent calls
-   * to the mount. If it did, it would delay the upload of deltas, and could block reading its own source from the same mount.
+   * Runs a long write. It first waits until the file system responds. The write itself then does not count against the limit on concurrent
+   * calls to the mount. If it did, it would delay the upload of deltas. It could also block itself, if the data that it writes is being
+   * read from the same mount.
    */
   async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));

@@ -16,7 +16,8 @@ const slotsByMount = new Map<string, Semaphore>();
  * share (docs.libuv.org, "Thread pool work scheduling").
  */
 export function mountLimit(folder: string, onRequest: OpenStoreOptions['onRequest'], mounts = readMounts()): Limit {
-  // A folder that seems to be on the root file system may be a link to a network share, so it gets its own limit.
+  // Folders on the same mount share one limit. The exception is a folder that seems to be on the root file system. It may really be a link
+  // to a network share, so it gets its own limit.
   const around = mounts.filter((mount) => `${folder}/`.startsWith(`${mount}/`));
   const mount = around.toSorted((left, right) => right.length - left.length)[0] ?? folder;
   const slots = slotsByMount.get(mount) ?? new Semaphore(CALLS_MAX);

@@ -110,7 +110,7 @@ export class OssBucket implements RemoteBucket {
     return page;
   }
 
-  /** Deletes a batch of keys. The response lists the deleted keys, so any other key was not deleted. */
+  /** Deletes a batch of objects. OSS lists the deleted keys in its response, so any requested key that is missing there was not deleted. */
   async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
     const { deleted } = await this.#calls.run(
       { operation: 'DeleteMultipleObjects', action: 'Deleting', key: keys[0] ?? '', signal },

@@ -10,7 +10,7 @@ import type { OssExchange, OssTransport } from './oss-transport.ts';
 interface Call<Expected extends string> {
   /** The operation's name in the API reference, which determines the valid responses. */
   operation: OssOperation;
-  /** Action for error messages: `Reading`. */
+  /** The name of the action in error messages, such as `Reading`. */
   action: string;
   key: string;
   signal?: AbortSignal | undefined;

@@ -55,8 +55,8 @@ export function crc64(bytes: Uint8Array): string {
 
 /** Returns the checksum of two concatenated pieces; the second has `secondBytes` bytes. */
 export function combineCrc64(first: string, second: string, secondBytes: number): string {
-  // Appending zero bytes to the first piece changes its checksum by a linear map. To append n bytes, square the one-byte map once for each
-  // bit of n.
+  // Appending zero bytes to the first piece changes its checksum by a linear map. The map for n zero bytes is built from the map for one
+  // byte by repeated squaring, with one step for each bit of n.
   let map = oneZeroByte();
   let crc = BigInt(first);
   for (let left = BigInt(secondBytes); left > 0n; left >>= 1n) {
@@ -66,7 +66,10 @@ export function combineCrc64(first: string, second: string, secondBytes: number)
   return (crc ^ BigInt(second)).toString();
 }
 
-/** Column n is the checksum that results from appending a zero byte to a checksum with only bit n set. */
+/**
+ * Returns the linear map that appending one zero byte applies to a checksum, as a matrix. Column n is the result for a checksum that has
+ * only bit n set.
+ */
 function oneZeroByte(): bigint[] {
   return Array.from({ length: 64 }, (_, bit) => {
     let crc = 1n << BigInt(bit);

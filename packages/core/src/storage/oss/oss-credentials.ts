@@ -8,7 +8,7 @@ export interface OssCredentials {
   /** The security token. Only temporary access keys have one. */
   securityToken?: string;
   expiresAtMs?: number;
-  /** Endpoint and region for the key, if its source has them. */
+  /** The endpoint and the region that were stored together with the access key, if any. */
   endpoint?: string;
   region?: string;
   /** The region of a CLI profile. It is only a default for all Alibaba Cloud services, so the bucket may be in another region. */
@@ -17,7 +17,7 @@ export interface OssCredentials {
 
 /** One possible source of an OSS access key. */
 export interface OssCredentialSource {
-  /** Description for people: `the directory /data`. Contains no secret. */
+  /** A description for users, such as `the directory /data`. It contains no secret. */
   readonly name: string;
   /**
    * Returns undefined when the source is empty.
@@ -49,7 +49,7 @@ export class OssCredentialChain {
   }
 
   /**
-   * Returns the same object until the key changes.
+   * Returns the current access key. The same object is returned until the key changes.
    * @throws EtcdOpsError STORE_CREDENTIALS when no source has a key.
    */
   async get(): Promise<OssCredentials> {

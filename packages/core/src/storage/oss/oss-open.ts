@@ -9,8 +9,8 @@ import type { OssStoreSpec } from '../common/store-spec.ts';
 import { httpOptionsOf } from '../remote/http-connection.ts';
 
 /**
- * Opens the bucket of a spec with the available key, without sending a request.
- * @throws EtcdOpsError STORE_CREDENTIALS when there is no usable key, CONFIG_INVALID when the endpoint is missing or invalid.
+ * Opens the OSS bucket that a store's configuration names, using the available access key. No request is sent to the bucket.
+ * @throws EtcdOpsError STORE_CREDENTIALS when there is no usable access key, CONFIG_INVALID when the endpoint is missing or invalid.
  */
 export async function openOssBucket(
   spec: OssStoreSpec,

@@ -15,7 +15,7 @@ const TOKEN_BYTES_MAX = 64 * 1024;
 const ROLE_NAME = /^[A-Za-z0-9._@-]{1,128}$/;
 
 export interface EcsRoleOptions {
-  /** Default: the role of the machine. */
+  /** The name of the RAM role. By default, the role that is attached to the machine is used. */
   role?: string | undefined;
   /** Requires a session token for requests to the metadata service. */
   hardenedOnly?: boolean;
@@ -80,10 +80,10 @@ async function metadataToken(
 export interface OidcRoleOptions {
   roleArn: string;
   providerArn: string;
-  /** The token is read each time, because Kubernetes replaces it. */
+  /** The path of the service account token. The file is read each time, because Kubernetes replaces it. */
   tokenFile: string;
   sessionName?: string | undefined;
-  /** `https://sts.aliyuncs.com` */
+  /** The URL of the Security Token Service, such as `https://sts.aliyuncs.com`. */
   stsUrl: string;
 }
 

@@ -60,7 +60,7 @@ export interface OssSdk {
     uploadId: string,
     query: Record<string, string>,
   ): Promise<{
-    /** The SDK does not wrap a single element in a list. */
+    /** The uploaded parts. If there is only one part, the SDK returns it directly instead of in a list. */
     parts: { LastModified: string }[] | { LastModified: string };
     isTruncated: string;
     nextPartNumberMarker?: string;

@@ -28,7 +28,7 @@ export interface BehaviourResult {
 export interface ProbeOptions {
   /** The folder for all test objects. It ends in `/`, and must be empty. */
   prefix: string;
-  /** The size of the store's parts, if it is not the default. */
+  /** The store's part size for multipart uploads, if it is not the default. */
   partBytes?: number | undefined;
   signal?: AbortSignal | undefined;
   clock?: Clock;
@@ -64,7 +64,8 @@ export async function probeStore(
   }
   if (await remove()) return { results, isClean: true };
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
-  // The test of object locks has locked an object for a few seconds. No other object can be left, so wait for that lock to expire.
+  // Some test objects could not be deleted. The only expected cause is the test of object locks, which locks an object for a few seconds.
+  // So wait for that lock to expire.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {
     results,

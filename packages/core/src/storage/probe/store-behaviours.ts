@@ -219,7 +219,8 @@ async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | u
   const [key, first] = [keyOf('object'), randomBytes(64)];
   await store.put(key, first);
   await store.put(key, randomBytes(65));
-  // Azure refuses the deletion while the object is locked. The overwrite has already created a version.
+  // Ignore a failed deletion, because Azure refuses to delete a locked object. The test can continue, because overwriting the object has
+  // already created an old version.
   await store.delete([key]).catch(() => undefined);
   const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (kept.length < 2) {

@@ -1,7 +1,8 @@
 import type { RemoteProvider } from './remote-provider.ts';
 
 /**
- * The only list of object storage providers. The flags, URL schemes, schemas of files and messages, and metric labels are derived from it.
+ * The list of object storage providers. It is defined only here: the flags, the URL schemes, the schemas of files and messages, and the
+ * metric labels are all derived from it.
  */
 export const REMOTE_PROVIDERS = {
   S3: {
@@ -70,7 +71,10 @@ export const REMOTE_PROVIDERS = {
 export type RemoteProviderName = keyof typeof REMOTE_PROVIDERS;
 export const REMOTE_PROVIDER_NAMES = Object.keys(REMOTE_PROVIDERS) as RemoteProviderName[];
 
-/** `Local` is a folder of this host: it has no settings, credentials or address. */
+/**
+ * All providers, including `Local`. A `Local` store is a folder on this host, so it has no provider-specific settings, credentials or
+ * endpoint.
+ */
 export const STORE_PROVIDERS = ['Local', ...REMOTE_PROVIDER_NAMES] as const;
 export type StoreProvider = (typeof STORE_PROVIDERS)[number];
 

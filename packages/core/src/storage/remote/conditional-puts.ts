@@ -2,8 +2,8 @@ import type { RemoteBucket } from './remote-bucket.ts';
 
 /**
  * The number of test puts that a server must wrongly accept before it is considered to ignore the "if absent" condition. One test is not
- * enough, because a retry can hide a rejection. The retry layer would mistake the existing object for the result of its own earlier
- * attempt.
+ * enough, because a retried put can look accepted although the server rejected it. After a retry, `retrying-bucket.ts` assumes that an
+ * existing object with the same content was created by its own earlier attempt.
  */
 const TRIALS = 3;
 

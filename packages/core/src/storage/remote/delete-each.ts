@@ -4,7 +4,7 @@ import type { DeleteFailure } from './remote-bucket.ts';
 
 const DELETIONS_AT_ONCE = 16;
 
-/** Returns `deleteKeysMax` for an adapter that uses `deleteEach`. */
+/** Returns how many objects may be deleted in one batch (`deleteKeysMax`), for an adapter that sends one request for each object. */
 export function deletionsAtOnce({ requestsInFlightMax = DELETIONS_AT_ONCE }: RemoteStoreSpec): number {
   return Math.min(DELETIONS_AT_ONCE, requestsInFlightMax);
 }

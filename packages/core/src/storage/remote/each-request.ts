@@ -7,7 +7,7 @@ export type AroundRequest = <Result>(
   send: () => Promise<Result>,
 ) => Promise<Result>;
 
-/** Returns the same bucket with each request wrapped. */
+/** Returns a view of a bucket in which every request is passed through the function `around`. */
 export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): RemoteBucket {
   const run = <Result>(
     name: RequestName,

@@ -35,7 +35,7 @@ export interface Dialect {
 export interface HttpCall<Result> extends RequestOptions {
   /** The action to name in error messages, such as `Writing prod/t00000001/...`. */
   action: string;
-  /** The statuses that `read` understands. */
+  /** The HTTP status codes that the `read` callback can handle. */
   statuses: readonly number[];
   /** Set if the body of a successful response is an object's content, which `read` then consumes as a stream. */
   isDownload?: boolean;

@@ -1,6 +1,6 @@
 /**
- * The factor by which the key range of a sample is extended to predict the key range of one page. The sample is half a page. The factor is
- * slightly below 2, because exceeding the page by even one key would cost another request.
+ * The factor for predicting the range of keys that one page of a listing covers, from a sample of half a page. The factor is slightly below
+ * 2, because exceeding the page by even one key would cost another request.
  */
 const RUNS_OF_A_PAGE = 1.875;
 

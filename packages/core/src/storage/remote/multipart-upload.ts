@@ -18,9 +18,9 @@ export interface MultipartUpload extends WriteOptions {
 }
 
 /**
- * Uploads parts in parallel, each worker with its own buffer. Memory is therefore `partBytes` times `partsInFlightMax`, whatever the
- * object's size. The object becomes visible only when all parts have arrived and their source ended without error. Any failure stops all
- * workers, aborts the upload and is thrown.
+ * Uploads the parts of an object in parallel. Each worker has its own buffer, so memory use is `partBytes` times `partsInFlightMax`,
+ * whatever the object's size. The object becomes visible only when all parts have arrived and the source has ended without an error. After
+ * any failure, all workers are stopped, the upload is aborted, and the error is thrown.
  * @returns the size of the object.
  */
 export async function uploadInParts(upload: MultipartUpload): Promise<number> {

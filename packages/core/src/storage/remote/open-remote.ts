@@ -38,7 +38,7 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 
 interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   requestsInFlightMax: number;
-  /** Upload rate. */
+  /** The maximum upload rate. */
   bytesPerSecondMax?: number | undefined;
   clock: Clock;
 }
@@ -104,7 +104,7 @@ function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): Rem
 
 /**
  * Limits the concurrent requests and the upload rate of one process. A download counts against the request limit only until its first byte
- * arrives. Otherwise downloads that wait for each other could deadlock.
+ * arrives. Otherwise open downloads could use up the limit while their reader waits for one more download, which would be a deadlock.
  */
 function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBucket {
   const slots = new Semaphore(limits.requestsInFlightMax);

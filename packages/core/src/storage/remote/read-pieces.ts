@@ -11,7 +11,8 @@ export const PIECE_BYTES = 4 * 1024 * 1024;
  */
 const BUFFERS = { shared: 16, own: 2 };
 /**
- * The size of the chunks that readers get. Most chunks are copies, because the buffers are reused, so a small size keeps memory use low.
+ * The size of the chunks that are yielded to the caller. Most chunks are copied out of the download buffers, because those buffers are
+ * reused. A small chunk size keeps the memory for these copies low.
  */
 const CHUNK_BYTES = 256 * 1024;
 

@@ -56,7 +56,7 @@ export interface UploadTotal {
   crc32c: number;
 }
 
-/** The next bytes of a resumable upload. */
+/** A chunk of a resumable upload, which the server appends to the bytes that it has already received. */
 export interface UploadPiece extends Upload {
   offset: number;
   bytes: number;
@@ -106,7 +106,7 @@ export interface PageOptions extends RequestOptions {
 
 /** Keys or tokens that an adapter keeps between requests. */
 export interface CachedCredentials {
-  /** The failures after which other credentials may succeed. */
+  /** The error codes after which a request may succeed with renewed credentials. */
   readonly refusals: readonly SpecificCode[];
   /** Makes the next request use the current credentials from their source. Returns false if they are known to be unchanged. */
   renew(): Promise<boolean>;
@@ -148,8 +148,8 @@ export interface RemoteBucket {
   read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead>;
   stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined>;
   /**
-   * Lists one page of keys greater than `after`, in the server's order. `next` is set when there are further pages,
-   * and requests the following one.
+   * Lists one page of keys greater than `after`, in the server's order. If there are further pages, the result has a token `next`. Pass
+   * that token to get the following page.
    */
   listPage(prefix: string, options: PageOptions): Promise<ListPage>;
   /**
@@ -165,14 +165,15 @@ export interface RemoteBucket {
 
   startUpload(key: string, options: RequestOptions): Promise<string>;
   /**
-   * Appends a piece, for a store that accepts the bytes of an object only in order. The piece that reaches `total` completes the object.
-   * @returns the number of bytes that the store has so far, which may be before or after the end of this piece.
+   * Appends a chunk to a resumable upload, for a store that accepts the bytes of an object only in order. The object is complete when it
+   * has reached the size given in `total`.
+   * @returns the number of bytes that the store has so far, which may be before or after the end of this chunk.
    * @throws EtcdOpsError STORE_NOT_FOUND if the upload does not exist.
    */
   appendUpload?(piece: UploadPiece, options: RequestOptions): Promise<number | 'complete'>;
   uploadPart?(part: UploadPart, options: RequestOptions): Promise<PartReceipt>;
   /**
-   * Completes a multipart upload. The part receipts must be in ascending order of their part numbers.
+   * Completes a multipart upload. The results of `uploadPart` must be passed in ascending order of their part numbers.
    * @throws EtcdOpsError STORE_NOT_FOUND if the upload does not exist.
    */
   completeUpload?(upload: UploadedParts, options: RequestOptions): Promise<void>;

@@ -6,8 +6,8 @@ import type { RemoteBucket } from './remote-bucket.ts';
 /** Maximum number of key ranges (stretches) of one listing that are fetched in parallel. */
 const STRETCHES_MAX = 8;
 /**
- * The limits for fetched pages that the caller has not read yet, for the current key range and for all ranges together. They bound the
- * memory of a listing.
+ * Limits on the number of pages that have been fetched but not yet read by the caller. One limit applies to the key range that is being
+ * read, and the other to all ranges together. They bound the memory of a listing.
  */
 const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
@@ -164,9 +164,9 @@ class Listing {
   }
 
   /**
-   * Splits the keys that follow a page into ranges. Ranges within the page's final folder use that folder as their listing prefix. A
-   * guessed range beyond the end of the folder therefore returns nothing. Without the prefix, each such range would fetch the first page of
-   * the next folder.
+   * Splits the keys that follow a page into ranges that can be listed in parallel. If a range lies in the same folder as the page's last
+   * key, that folder is used as its listing prefix. The ranges are guesses, and may lie beyond the folder's last key. With the prefix, such
+   * a range returns nothing. Without it, each such range would fetch the first page of the next folder.
    */
   #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];

@@ -9,8 +9,8 @@ import { storeFailure } from '../common/store-failures.ts';
 /** Maximum number of consecutive connections that end without any data. */
 const FRUITLESS_MAX = 5;
 /**
- * The threshold at which a download is split over several connections. A connection counts as slow once the download is `behindMs` behind a
- * rate of 200 MB/s. Above that rate, more connections would only cost CPU.
+ * The threshold at which a download is split over several connections. A connection counts as slow once the download has taken `behindMs`
+ * longer than it would at 200 MB/s. Above that rate, more connections would only cost CPU.
  */
 const SLOW = { behindMs: 100, bytesPerMs: 200_000 };
 

@@ -40,7 +40,9 @@ export interface RemoteStoreOptions {
   partsInFlightMax: number;
   /** The maximum number of connections for one download. */
   connectionsMax?: number;
-  /** Set if the upload rate is limited. The limit applies to whole requests, so no request may be larger than a part. */
+  /**
+   * Set if the upload rate is limited. The limiter can only delay whole requests, so no request may then be larger than one upload part.
+   */
   isPaced?: boolean;
 }
 

@@ -3,15 +3,15 @@ import type { SweepOptions } from '../common/object-store.ts';
 import type { RemoteBucket, UnfinishedUpload } from './remote-bucket.ts';
 
 /**
- * The factor by which `olderThanMs` is multiplied if the store does not report when an upload's parts arrived. An upload that is older than
- * the product is considered abandoned.
+ * If the store does not report when an upload's parts arrived, the age of the upload is used instead. The upload is considered abandoned
+ * once it is this many times as old as `olderThanMs`.
  */
 const AGES_MAX = 7;
 
 /**
- * Aborts unfinished uploads below a prefix that received no part for `olderThanMs`. The age of the upload itself does not count, because a
- * large object on a slow connection takes days. If a store does not report the times of parts, uploads are aborted at seven times the
- * limit.
+ * Aborts unfinished uploads below a prefix that received no part for `olderThanMs`. The age of the upload itself normally does not count,
+ * because a large object on a slow connection takes days. If a store does not report when parts arrived, an upload is aborted once it is
+ * seven times as old as `olderThanMs`.
  * @returns the number of aborted uploads.
  * @throws EtcdOpsError of the store.
  */

@@ -28,9 +28,9 @@ export interface ResumableUpload extends WriteOptions {
 
 /**
  * Uploads an object to a store that accepts bytes only in order. Requests cannot run in parallel, so the function first tries to send a
- * whole file in one request. If that fails, or if the source is a stream, it sends pieces from memory and retries each piece. The store's
- * response to the first piece reports how many bytes it already has, and those bytes are skipped. The object becomes visible when its last
- * byte has arrived and its checksum matches.
+ * whole file in one request. If that fails, or if the source is a stream, it sends chunks from memory, and retries each chunk if necessary.
+ * The store's response to the first chunk reports how many bytes it already has, and those bytes are skipped. The object becomes visible
+ * when its last byte has arrived and its checksum matches.
  */
 export async function uploadResumably(upload: ResumableUpload): Promise<void> {
   const { bucket, key, signal } = upload;
@@ -82,7 +82,8 @@ class Session {
       bytes += chunk.length;
       checksum = crc32c(chunk, checksum);
     }
-    // Give up on the single request if the file's size has changed. `PartReader` reports that as an error afterwards.
+    // If the file's size has changed, do not send it in a single request. The fallback reads it with `PartReader`, which reports the change
+    // as an error.
     if (bytes !== file.bytes) return;
     this.total = { bytes, crc32c: checksum };
     try {
@@ -112,7 +113,9 @@ class Session {
     }
   }
 
-  /** Sends a piece until the store has all of it, because the store may keep only the first part of a request. */
+  /**
+   * Sends one chunk of the upload repeatedly until the store has all of it. The store may accept only the beginning of a request's data.
+   */
   async #deliver(piece: Buffer, offset: number, isLast: boolean): Promise<void> {
     const { bucket, key } = this.#upload;
     const isDelivered = (): boolean => this.#isComplete || (!isLast && this.#storedBytes >= offset + piece.length);

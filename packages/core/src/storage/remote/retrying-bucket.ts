@@ -19,8 +19,8 @@ const DOUBTFUL_ATTEMPTS_MAX = 3;
 /** The minimum time for which requests must fail before an outage is reported. */
 const OUTAGE_MS_MIN = 2_000;
 /**
- * The requests that keep retrying during an outage. Writes are not among them, because a restore writes only its `hold` record, and can
- * continue without it.
+ * The requests that keep retrying during an outage of the store. Writes are not among them. The only object that a restore writes is the
+ * `hold` record that protects its backups from deletion, and it can continue without that record.
  */
 const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 

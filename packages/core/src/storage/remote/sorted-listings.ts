@@ -23,7 +23,9 @@ export class SortedListings {
   }
 
   /**
-   * @throws EtcdOpsError STORE_FAILED if a later page has a key that sorts before one that was already returned. The next call succeeds.
+   * Lists the objects below a prefix in byte order.
+   * @throws EtcdOpsError STORE_FAILED if a later page has a key that sorts before one that was already returned. Repeating the call then
+   * succeeds, because all further listings are sorted here.
    */
   async *list(prefix: string, options: ListKeysOptions): AsyncGenerator<ObjectInfo> {
     const given = { last: '', count: 0 };

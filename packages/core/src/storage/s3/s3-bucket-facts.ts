@@ -106,7 +106,8 @@ function ruleOf(rule: S3LifecycleRule): LifecycleRule {
     moveByDate: dayOf(transition?.Date),
     storageClass: transition?.storageClass,
     expireVersionsAfterDays: rule.NoncurrentVersionExpiration?.NoncurrentDays,
-    // A rule that keeps the newest noncurrent versions never removes a deleted backup, because a backup has only one version.
+    // A lifecycle rule that keeps the newest noncurrent versions never permanently removes a deleted backup. A backup is written only once,
+    // so its single version is always the newest noncurrent version.
     expiresAllVersions: (rule.NoncurrentVersionExpiration?.NewerNoncurrentVersions ?? 0) > 0 ? false : undefined,
     abortUploadsAfterDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation,
   });

@@ -83,14 +83,14 @@ export function createS3Client({
     followRegionRedirects: false,
     forcePathStyle: place.pathStyle,
     requestChecksumCalculation: checksums === 'crc32' ? 'WHEN_SUPPORTED' : 'WHEN_REQUIRED',
-    // Our file formats have their own checksums, which protect data from the writer's memory to the reader's.
+    // The SDK need not validate responses. Our file formats have their own checksums, which protect the data from end to end.
     responseChecksumValidation: 'WHEN_REQUIRED',
     // Do not send `Expect: 100-continue`. A server or proxy that ignores that header would delay each part by six seconds, and the SDK
     // would not use our CA for such requests.
     expectContinueHeader: false,
     logger: SILENT,
     requestHandler: handlerOf(proxyEnv),
-    // Values from the environment and profiles are already in the settings.
+    // Stop the SDK from looking up an endpoint itself. Any endpoint from the environment or a profile is already in our settings.
     ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
     ...(settings.region === undefined ? {} : { region: settings.region }),
     ...credentialsOf(settings, identity, tokenClient),

@@ -77,7 +77,8 @@ export class S3Connection {
       try {
         return await request(client, options);
       } catch (error) {
-        // The clocks differ, and the SDK now knows the difference: the same request can succeed with a new signature.
+        // The request was rejected because of clock skew, and the SDK has now measured the difference. A retry can succeed, because it will
+        // be signed with the server's time.
         if (readS3Failure(error).clockCorrected) {
           return await request(client, options);
         }

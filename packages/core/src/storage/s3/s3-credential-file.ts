@@ -46,7 +46,8 @@ export function s3CredentialFiles(place: CredentialPlace, environment: Environme
 }
 
 async function parseFile(path: string, content: string, profile: string): Promise<CredentialValues> {
-  // Comments and code fences become empty lines, so that rows keep their numbers.
+  // Replace comments and Markdown code fences with empty lines instead of removing them, so that the rows of a CSV table keep their
+  // numbers.
   const text = content.replaceAll(/^[ \t]*(?:#|\/\/|```).*/gm, '');
   const records = await parseKeyRecords(text, (name) => KNOWN.has(normalName(name)));
   const isJson = text.trimStart().startsWith('{');

@@ -25,7 +25,7 @@ const DEFINED: Readonly<Record<string, DefinedAnswer>> = {
   PutObjectRetentionCommand: { status: [200, 204], body: 'none' },
   DeleteObjectCommand: { status: [204], body: 'none' },
   DeleteObjectsCommand: document('DeleteResult'),
-  // `rclone serve s3` 1.73 uses the shorter element name.
+  // `rclone serve s3` 1.73 uses a shorter name for the response's root element than S3 does, so both names are accepted.
   CreateMultipartUploadCommand: {
     status: [200],
     body: { element: 'InitiateMultipartUploadResult', alias: 'InitiateMultipartUpload' },

@@ -3,7 +3,7 @@ import { readS3Failure } from './s3-errors.ts';
 import type { S3Place } from './s3-places.ts';
 import { regionToFollow } from './s3-region.ts';
 
-/** Error codes of servers that require the bucket's name before the host. */
+/** The error codes of servers that require virtual-hosted addressing, with the bucket's name in the host name. */
 const STYLE_REFUSED = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden', 'VirtualHostDomainRequired'];
 /** Errors which show that the host does not serve the bucket: its name does not exist, or its certificate is for other names. */
 const NO_SUCH_HOST = ['ENOTFOUND', 'ERR_TLS_CERT_ALTNAME_INVALID'];
@@ -22,8 +22,8 @@ type Verdict = 'here' | 'another style' | 'another way' | 'unknown';
  * Finds out how to reach a bucket. Each candidate (`S3Place`) combines an endpoint, an addressing style and a proxy setting. The candidates
  * are tried in order with one read each, until one reaches the bucket. After a denied request or a timeout, no other addressing style is
  * tried.
- * @throws the S3 error that names the bucket's region; WrongAnswer when no response comes from S3; otherwise the first error. An error
- * never means "no backups".
+ * @throws the S3 error that names the bucket's region; WrongAnswer when no response comes from S3; otherwise the first error. Callers must
+ * never treat any of these errors as an empty bucket.
  */
 export async function findPlace(places: readonly S3Place[], read: (place: S3Place) => Promise<void>): Promise<S3Place> {
   const failures: { place: S3Place; error: unknown }[] = [];

@@ -22,8 +22,8 @@ export interface S3Endpoint {
 type Style = Pick<S3Place, 'endpoint' | 'pathStyle'>;
 
 /**
- * Clouds that expect the bucket's name before the host. Three of them reject a bucket name in the path with status 403: OSS
- * (SecondLevelDomainForbidden), COS (PathStyleDomainForbidden) and OBS (VirtualHostDomainRequired). The others accept both styles.
+ * The clouds that expect the bucket's name in the host name (`bucket.host/key`). Three of them reject a bucket name in the path with status
+ * 403: OSS (SecondLevelDomainForbidden), COS (PathStyleDomainForbidden) and OBS (VirtualHostDomainRequired). The others accept both styles.
  */
 const CLOUDS = [
   'amazonaws.com',
@@ -70,7 +70,7 @@ export function s3Places(settings: S3Endpoint, { bucket, env }: { bucket: string
 }
 
 function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Style[] {
-  // Wildcard certificates do not cover names with dots.
+  // A bucket name with dots does not work in a host name, because the server's wildcard certificate would not cover that host name.
   const dotted = bucket.includes('.');
   if (endpoint === undefined) return [{ endpoint, pathStyle: forcePathStyle ?? dotted }];
   const { hostname } = new URL(endpoint);

@@ -29,7 +29,7 @@ export type S3Identity =
   /** The SDK's own chain: environment, shared configuration, web identity, metadata service. */
   | { kind: 'sdk'; profile?: string };
 
-/** Reads the S3 settings. The source of the credentials is chosen once, and is read again on every call. */
+/** Reads the S3 settings. Where the credentials come from is decided once, but their values are read again on every call. */
 export class S3SettingsSource {
   readonly #spec: S3StoreSpec;
   readonly #files: CredentialFiles | undefined;

@@ -53,7 +53,7 @@ class ProvenUploads {
   readonly #announced: boolean;
   /** Whether the server returns the CRC-32 of an upload. It is undefined until the first large upload has finished. */
   #proven: boolean | undefined;
-  /** Multipart uploads that announced CRC-32 at their start: each of their parts must carry one. */
+  /** The IDs of the multipart uploads that were started with CRC-32 checksums. Each part of such an upload must carry a CRC-32. */
   readonly #withCrc32 = new Set<string>();
 
   constructor(announced: boolean) {
