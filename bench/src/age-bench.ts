@@ -1,8 +1,8 @@
 /**
  * Measures encryption and decryption in the age format. It compares the bare cipher, our pipeline in memory, our pipeline from file to
- * file, and the `age` tool if it is installed (.tools/deb). Each round runs them one after another, each in a separate process.
+ * file, and the `age` tool. Each round runs them one after another, each in a separate process.
  *
- *     node bench/src/age-bench.ts [--megabytes 1000] [--rounds 3] [--scratch /dev/shm]
+ *     bin/bench age [--megabytes 1000] [--rounds 3] [--scratch /dev/shm]
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -34,9 +34,7 @@ const { values } = parseArgs({
   },
 });
 const bytes = Math.ceil((Number(values.megabytes) * 1e6) / MEBIBYTE) * MEBIBYTE;
-const root = join(import.meta.dirname, '..', '..');
-process.env['ETCD_OPS_TOOLS_DIR'] ??= join(root, '.tools');
-const age = findBinary('age');
+const age = findBinary('age')!;
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-age-bench-'));
 const at = (name: string): string => join(scratch, name);
 try {
@@ -46,14 +44,12 @@ try {
     ['encrypt, the bare cipher', async () => await ours('cipher', 'encrypt')],
     ['encrypt, in memory', async () => await ours('memory', 'encrypt')],
     ['encrypt, file to file', async () => await ours('file', 'encrypt')],
+    ['encrypt, the age tool', async () => await tool(['-r', RECIPIENT], 'plain', 'tool.age')],
     ['decrypt, the bare cipher', async () => await ours('cipher', 'decrypt')],
     ['decrypt, in memory', async () => await ours('memory', 'decrypt')],
     ['decrypt, file to file', async () => await ours('file', 'decrypt')],
+    ['decrypt, the age tool', async () => await tool(['-d', '-i', at('key')], 'ours.age', 'plain2')],
   ];
-  if (age !== undefined) {
-    contestants.splice(3, 0, ['encrypt, the age tool', async () => await tool(['-r', RECIPIENT], 'plain', 'tool.age')]);
-    contestants.push(['decrypt, the age tool', async () => await tool(['-d', '-i', at('key')], 'ours.age', 'plain2')]);
-  }
   const runs = contestants.map((): Run[] => []);
   for (let round = 0; round < Number(values.rounds); round++) {
     for (const [index, [, run]] of contestants.entries()) runs[index]!.push(await run());
@@ -84,5 +80,5 @@ async function ours(way: string, direction: 'encrypt' | 'decrypt'): Promise<Run>
 }
 
 async function tool(flags: string[], source: string, target: string): Promise<Run> {
-  return await timedRun([age!, ...flags, '-o', at(target), at(source)]);
+  return await timedRun([age, ...flags, '-o', at(target), at(source)]);
 }

@@ -2,11 +2,10 @@
  * Runs each command, with an empty cache, on aged repositories in a distant bucket. It reports time, sequential round trips, requests and
  * bytes, with the minimum that the format allows in brackets. Round trips are counted in a separate run, in lockstep.
  *
- *     node bench/src/aged-bench.ts [--ages week,year] [--jobs restore,get] [--rounds 3] [--latency-ms 80] [--mb-per-second 10]
- *                                  [--released ../etcd-ops-0.6] [--trace]
+ *     bin/bench aged [--ages week,year] [--jobs restore,get] [--rounds 3] [--latency-ms 80] [--mb-per-second 10] [--trace]
  */
 import { loadavg } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DISTANT_JOBS, minimumOf, runDistantJob, startDistantSite, totalsOf, type Age } from '@etcd-ops/test';
 import { median } from './timed-run.ts';
@@ -28,14 +27,14 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     'latency-ms': { type: 'string', default: '80' },
     'mb-per-second': { type: 'string', default: '10' },
-    released: { type: 'string' },
     trace: { type: 'boolean', default: false },
   },
 });
 const [latencyMs, bytesPerSecond] = [Number(values['latency-ms']), Number(values['mb-per-second']) * 1e6];
 const jobs = DISTANT_JOBS.filter(({ name }) => values.jobs?.split(',').includes(name) ?? true);
-const checkouts = [join(import.meta.dirname, '..', '..'), ...(values.released === undefined ? [] : [values.released])];
+const wrapper = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
+if (jobs.length === 0) throw new Error(`--jobs takes ${DISTANT_JOBS.map(({ name }) => name).join(', ')}`);
 const print = (cells: string[]): void =>
   console.log(
     cells
@@ -53,25 +52,22 @@ for (const name of values.ages.split(',')) {
   print(['job', 'seconds (range)', 'round trips', 'requests', 'MB']);
   for (const job of jobs) {
     const least = minimumOf(job, site);
-    for (const [index, checkout] of checkouts.entries()) {
-      const wrapper = resolve(checkout, 'bin', 'etcd-ops');
-      const { seen } = await runDistantJob(job, site, { wrapper, latencyMs, isInLockstep: true });
-      const seconds: number[] = [];
-      while (seconds.length < Number(values.rounds)) {
-        seconds.push((await runDistantJob(job, site, { wrapper, latencyMs, bytesPerSecond })).wallMs / 1_000);
-      }
-      const [middle, low, high] = [median(seconds), Math.min(...seconds), Math.max(...seconds)].map((one) =>
-        one.toFixed(1),
-      );
-      const { roundTrips, requests, bytes } = totalsOf(seen);
-      print([
-        index === 0 ? job.name : '  released',
-        seconds.length === 0 ? '' : `${middle} (${low} to ${high})`,
-        `${roundTrips} (${least.roundTrips})`,
-        `${requests} (${least.requests})`,
-        `${megabytes(bytes)} (${megabytes(least.bytes)})`,
-      ]);
-      if (values.trace) for (const one of seen) console.log(' ', Object.values(one).join(' '));
+    const { seen } = await runDistantJob(job, site, { wrapper, latencyMs, isInLockstep: true });
+    const seconds: number[] = [];
+    while (seconds.length < Number(values.rounds)) {
+      seconds.push((await runDistantJob(job, site, { wrapper, latencyMs, bytesPerSecond })).wallMs / 1_000);
     }
+    const [middle, low, high] = [median(seconds), Math.min(...seconds), Math.max(...seconds)].map((one) =>
+      one.toFixed(1),
+    );
+    const { roundTrips, requests, bytes } = totalsOf(seen);
+    print([
+      job.name,
+      seconds.length === 0 ? '' : `${middle} (${low} to ${high})`,
+      `${roundTrips} (${least.roundTrips})`,
+      `${requests} (${least.requests})`,
+      `${megabytes(bytes)} (${megabytes(least.bytes)})`,
+    ]);
+    if (values.trace) for (const one of seen) console.log(' ', Object.values(one).join(' '));
   }
 }

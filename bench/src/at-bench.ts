@@ -1,7 +1,7 @@
 /**
  * Compares `etcd-ops at` with `etcd-ops get` and with a real API server that has the same data:
  *
- *     node bench/src/at-bench.ts [--runs 5] [--objects 150000]
+ *     bin/bench at [--runs 5] [--objects 150000]
  *
  * The objects are copies of a pod and a ConfigMap that the API server has stored, 150 in each namespace. Targets: the first answer within 1.2
  * times the first `get`, a later list no slower than on the API server, and memory that does not grow with the objects.

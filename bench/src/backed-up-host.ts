@@ -21,7 +21,7 @@ export interface BackedUpHost extends AsyncDisposable {
 export async function startBackedUpHost(folder: string): Promise<BackedUpHost> {
   await mkdir(folder, { recursive: true });
   await using running = new AsyncDisposableStack();
-  const etcd = running.use(await LiveEtcd.start(ROOT, join(folder, 'etcd')));
+  const etcd = running.use(await LiveEtcd.start(join(folder, 'etcd')));
   for (let index = 0; index < KEYS; index++) {
     const body = JSON.stringify({ key: btoa(`/bench/${index}`), value: btoa('v'.repeat(100)) });
     await (await fetch(`${etcd.endpoint}/v3/kv/put`, { method: 'POST', body })).text();

@@ -7,9 +7,9 @@ import { rolldown } from 'rolldown';
 const ROOT = join(import.meta.dirname, '..', '..');
 
 /** Returns the file that bin/etcd-ops runs. Any call of bin/etcd-ops bundles the sources first when they are newer. */
-export async function bundledProgram(root = ROOT): Promise<string> {
-  await promisify(execFile)(join(root, 'bin', 'etcd-ops'), ['version']);
-  const programs = join(root, '.tools', 'program');
+export async function bundledProgram(): Promise<string> {
+  await promisify(execFile)(join(ROOT, 'bin', 'etcd-ops'), ['version']);
+  const programs = join(ROOT, '.tools', 'program');
   const name = await readFile(join(programs, 'stamp'), 'utf8');
   return join(programs, name.trim(), 'lib', 'main.js');
 }

@@ -1,9 +1,10 @@
 /**
  * Measures the cost and speed of capture, compared with similar programs in the same run:
  *
- *     node bench/src/capture-bench.ts [cpu] [latency] [catch-up | catch-up=REVISIONS] > bench/results/capture-<date>.txt
+ *     bin/bench capture [--jobs cpu,latency,catch-up] [--rounds 2] [--revisions 50000] [--seconds 20] [--behind 100000,1000000]
  *
- * Without a name, runs everything twice. Needs some 3 GB of disk below the temporary directory.
+ * `--revisions` is the backlog of the job `cpu`, `--seconds` is the duration of `latency`, and `--behind` lists the backlogs of `catch-up`.
+ * Needs about 3 GB of disk space in the temporary directory.
  */
 import { streamFacts } from '@etcd-ops/bus';
 import { EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
@@ -12,7 +13,7 @@ import { execFile } from 'node:child_process';
 import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import {
   CaptureStage,
   cpuSecondsOf,
@@ -23,7 +24,15 @@ import {
   type ServiceProcess,
 } from './capture-stage.ts';
 
-const ROUNDS = Number(process.env['CAPTURE_ROUNDS'] ?? 2);
+const { values } = parseArgs({
+  options: {
+    jobs: { type: 'string', default: 'cpu,latency,catch-up' },
+    rounds: { type: 'string', default: '2' },
+    revisions: { type: 'string', default: '50000' },
+    seconds: { type: 'string', default: '20' },
+    behind: { type: 'string', default: '100000,1000000' },
+  },
+});
 const VALUE_BYTES = 200;
 const WARM_UP_MS = 1_000;
 const PLAIN_MS_MAX = 20_000;
@@ -34,8 +43,7 @@ const WATCHED_WHOLE = {
   ETCD_OPS_PLAIN_BYTES_MAX: String(2 ** 30),
   ETCD_OPS_SEGMENTS_BYTES_MAX: String(2 ** 30),
 };
-const wanted = process.argv.slice(2);
-const wants = (name: string): boolean => wanted.length === 0 || wanted.includes(name);
+const wants = (job: string): boolean => values.jobs.split(',').includes(job);
 
 function say(line: string): void {
   console.log(`[load ${loadavg()[0]!.toFixed(1)}] ${line}`);
@@ -44,11 +52,11 @@ function say(line: string): void {
 const ms = (value: number): string => `${value.toFixed(1)} ms`;
 
 /**
- * Measures the CPU time per event of a backlog of 500,000 events: our watcher, `etcdctl watch`, an etcd3 watcher. Ten events per revision,
+ * Measures the CPU time per event of a backlog: our watcher, `etcdctl watch`, an etcd3 watcher. Ten events per revision,
  * because the etcd3 client fails at a message of 4 MB.
  */
 async function compareCpu(): Promise<void> {
-  const revisions = 50_000;
+  const revisions = Number(values.revisions);
   const eventsPerRevision = 10;
   const events = revisions * eventsPerRevision;
   await using stage = await CaptureStage.open();
@@ -98,8 +106,7 @@ async function clientCpu(who: 'ours' | 'etcd3', etcd: LocalEtcd, head: number): 
 }
 
 async function etcdctlCpu(etcd: LocalEtcd, events: number): Promise<void> {
-  const etcdctl = findBinary('etcdctl');
-  if (etcdctl === undefined) return;
+  const etcdctl = findBinary('etcdctl')!;
   const child = await spawnGuarded(
     '/bin/sh',
     ['-c', 'exec "$0" "$@" >/dev/null', etcdctl, '--endpoints', etcd.endpoint, 'watch', '', '--prefix', '--rev', '1'],
@@ -110,7 +117,7 @@ async function etcdctlCpu(etcd: LocalEtcd, events: number): Promise<void> {
   await until(
     async () => {
       const now = cpuSecondsOf(child.pid);
-      const isIdle = now === before && now > 0.1;
+      const isIdle = now === before && now > 0;
       before = now;
       await sleep(1_000);
       return isIdle;
@@ -241,7 +248,7 @@ async function latency(): Promise<void> {
   await using stage = await CaptureStage.open();
   await using watcher = await stage.spawn('watcher');
   const cpuBefore = watcher.cpuSeconds;
-  const seconds = Number(process.env['CAPTURE_SECONDS'] ?? 20);
+  const seconds = Number(values.seconds);
   const written = await load(stage.etcd.endpoints, {
     count: 5_000 * seconds,
     perSecond: 5_000,
@@ -288,13 +295,9 @@ const { version } = await (async () => {
 console.log(
   `etcd ${version}, node ${process.version}, ${cpus().length} x ${cpus()[0]?.model}, ${new Date().toISOString()}`,
 );
-for (let round = 1; round <= ROUNDS; round++) {
+for (let round = 1; round <= Number(values.rounds); round++) {
   console.log(`--- round ${round}`);
   if (wants('cpu')) await compareCpu();
   if (wants('latency')) await latency();
-  if (wants('catch-up')) for (const behind of [100_000, 1_000_000]) await compareCatchUp(behind);
-  for (const name of wanted) {
-    const behind = Number(/^catch-up=(?<behind>\d+)$/.exec(name)?.groups?.['behind'] ?? 0);
-    if (behind > 0) await compareCatchUp(behind);
-  }
+  if (wants('catch-up')) for (const behind of values.behind.split(',').map(Number)) await compareCatchUp(behind);
 }

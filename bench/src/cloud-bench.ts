@@ -1,10 +1,9 @@
 /**
  * Compares uploads and downloads through Azurite and fake-gcs-server with those of the providers' own libraries:
  *
- *     node bench/src/cloud-bench.ts [--megabytes 200] [--runs 5]
+ *     bin/bench cloud [--megabytes 200] [--runs 5]
  *
- * The target is at most 1.2 times the library's time. The compared programs run alternately, each in a separate process. Needs GNU time,
- * and the emulators that `ETCD_OPS_TEST_BUILD=1 bin/test cloud-emulators` fetches.
+ * The target is at most 1.2 times the library's time. The compared programs run alternately, each in a separate process.
  */
 import { randomBytes } from 'node:crypto';
 import { appendFile } from 'node:fs/promises';

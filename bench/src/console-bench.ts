@@ -1,15 +1,13 @@
 /**
  * Measures the console of a fleet: memory of the gateway with many readers, and the time to the complete list of clusters.
  *
- *     node bench/src/console-bench.ts [--clusters 1000] [--readers 50] [--seconds 15] [--runs 5] [--live]
+ *     bin/bench console [--clusters 1000] [--readers 50] [--seconds 15] [--runs 5] [--live]
  *
  * Runs `bin/etcd-ops service gateway` as users do, with a restorer and NATS. Each reader sends the requests of an open page: the list of
  * clusters every 5 s, and the keys at a point in time. `--live` runs `etcd-ops ui` instead, and each reader also follows the changes of a
- * running etcd. If Debian's Chromium is installed, the benchmark also opens the list in new browsers, both before and while the readers
- * run. Needs Linux.
+ * running etcd. The benchmark also opens the list in new browsers, both before and while the readers run.
  *
- * To profile the gateway, set ETCD_OPS_BENCH_NODE_OPTIONS, for example to `--cpu-prof --cpu-prof-dir=/tmp/prof`. Appends to
- * bench/results/console-<date>.txt.
+ * To profile the gateway, set ETCD_OPS_BENCH_NODE_OPTIONS, for example to `--cpu-prof --cpu-prof-dir=/tmp/prof`.
  */
 import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
@@ -19,12 +17,11 @@ import { parseArgs } from 'node:util';
 import { connectBus, ensureConsoleTopology, ensureTopology } from '@etcd-ops/bus';
 import { BusUsers, FleetLines, hashPassword } from '@etcd-ops/gateway';
 import { freePorts, spawnGuarded, startEtcd, tempDir, type GuardedProcess } from '@etcd-ops/local-servers';
-import { missingBrowser, openBrowser } from '@etcd-ops/test';
+import { openBrowser } from '@etcd-ops/test';
 import { makeData } from './engine-data.ts';
 import { PageReader, type Timing } from './console/page-reader.ts';
 import { describeLoads, describeTimes } from './console/page-load.ts';
 import { RecordedFleet } from './console/recorded-fleet.ts';
-import { say, TODAY } from './console/report.ts';
 import { ScaleNats } from './scale/nats.ts';
 import { cpuSecondsOf, forgetPeak, memoryOf, until } from './scale/process-facts.ts';
 import { median } from './timed-run.ts';
@@ -33,7 +30,7 @@ const { values } = parseArgs({
   options: {
     clusters: { type: 'string', default: '1000' },
     readers: { type: 'string', default: '50' },
-    /** The duration of each run. */
+    /** The duration of each run, and of the measurement without readers. */
     seconds: { type: 'string', default: '15' },
     runs: { type: 'string', default: '5' },
     live: { type: 'boolean', default: false },
@@ -45,7 +42,6 @@ const READY_MS_MAX = 120_000;
 const SHAPE = { name: 'console', fullRows: 30_000, valueBytes: 1_000, keys: 10_000 };
 const NO_DELTAS = { deltas: 0, deltaRows: 0, deltaValueBytes: 0 };
 const WRITE_PAUSE_MS = 50;
-const IDLE_MS = 15_000;
 /** A pause that outlasts the 2 s for which the restorer service caches a listing. */
 const LISTING_PAUSE_MS = 2_200;
 
@@ -78,13 +74,13 @@ const { process: restorer } = opened.use(
 await untilAnswered(`http://127.0.0.1:${restorerPort}/readyz`, restorer);
 const { process: gateway } = opened.use(await startGateway());
 await untilAnswered(`${address}/api/v1/session`, gateway);
-await say(
-  `${TODAY}: ${values.clusters} clusters, ${values.readers} readers${values.live ? ' that also follow changes' : ''}`,
+console.log(
+  `${new Date().toISOString()}: ${values.clusters} clusters, ${values.readers} readers${values.live ? ' that also follow changes' : ''}`,
 );
-await say(`  started        | ${memory()}`);
+console.log(`  started        | ${memory()}`);
 const idle = cpuMeter();
-await delay(IDLE_MS, undefined, { signal: stop.signal });
-await say(`  without reader | ${memory()}; ${idle()}`);
+await delay(Number(values.seconds) * 1_000, undefined, { signal: stop.signal });
+console.log(`  without reader | ${memory()}; ${idle()}`);
 
 const readers = users.map(
   (user) =>
@@ -92,24 +88,25 @@ const readers = users.map(
 );
 for (const reader of readers) await reader.signIn();
 await readers[0]!.openMoment();
-await say(`  signed in      | ${memory()}`);
+console.log(`  signed in      | ${memory()}`);
 await measurePage('list, alone');
 await measureListing();
 const busy = cpuMeter();
 const reading = Promise.all(readers.map(async (reader) => await reader.read()));
 const following = values.live ? Promise.all(readers.map(async (reader) => await reader.follow())) : undefined;
 await measurePeaks();
-await say(`  while read     | ${memory()}; ${busy()}; load ${loadavg()[0]!.toFixed(1)}`);
-for (const line of describeTimings(readers.flatMap(({ timings }) => timings))) await say(line);
-if (values.live) await say(`  events sent    | ${readers.reduce((sum, { events }) => sum + events, 0)}`);
+console.log(`  while read     | ${memory()}; ${busy()}; load ${loadavg()[0]!.toFixed(1)}`);
+for (const line of describeTimings(readers.flatMap(({ timings }) => timings))) console.log(line);
+if (values.live) console.log(`  events sent    | ${readers.reduce((sum, { events }) => sum + events, 0)}`);
 await measurePage('list, beside');
-await say(`  after          | ${memory()}`);
+console.log(`  after          | ${memory()}`);
 stop.abort();
 await Promise.all([reading, following]);
 const endedMs = performance.now();
 await gateway.stop(10_000);
 const { code, signal } = await gateway.exited;
-await say(`  ended          | after ${((performance.now() - endedMs) / 1_000).toFixed(1)} s with ${code ?? signal}`);
+console.log(`  ended          | after ${((performance.now() - endedMs) / 1_000).toFixed(1)} s with ${code ?? signal}`);
+if (code !== 0) throw new Error(`The gateway did not exit cleanly: ${gateway.log()}`);
 
 async function addUsers(): Promise<void> {
   const password = await hashPassword(PASSWORD, { ln: 4, r: 8, p: 1 });
@@ -194,11 +191,9 @@ function describeTimings(timings: readonly Timing[]): string[] {
 
 /** Opens the list of clusters in new browsers, and waits for its rows. */
 async function measurePage(what: string): Promise<void> {
-  const reason = missingBrowser();
-  if (reason !== undefined) return await say(`  ${what.padEnd(14)} | not measured: ${reason}`);
   await using browser = await openBrowser();
   const list = { url: address, cookie: readers[0]!.cookie, usable: '.board-row' };
-  await say(`  ${what.padEnd(14)} | ${await describeLoads(browser, list, Number(values.runs))}`);
+  console.log(`  ${what.padEnd(14)} | ${await describeLoads(browser, list, Number(values.runs))}`);
 }
 
 /** Measures reading all cluster states from NATS. The first reader of `ui` after a pause has to wait for this. */
@@ -210,7 +205,7 @@ async function measureListing(): Promise<void> {
     await new FleetLines(bus).read();
     times.push(performance.now() - beganMs);
   }
-  await say(`  states anew    | ${describeTimes(times)}`);
+  console.log(`  states anew    | ${describeTimes(times)}`);
 }
 
 /** Measures the peak of the gateway's memory in several periods, one after the other. */
@@ -221,5 +216,7 @@ async function measurePeaks(): Promise<void> {
     await Promise.race([reading, delay(Number(values.seconds) * 1_000, undefined, { signal: stop.signal })]);
     peaks.push(memoryOf(gateway.pid).peakMb);
   }
-  await say(`  peak RSS       | median ${median(peaks).toFixed(0)} MB (${peaks.map((mb) => mb.toFixed(0)).join(' ')})`);
+  console.log(
+    `  peak RSS       | median ${median(peaks).toFixed(0)} MB (${peaks.map((mb) => mb.toFixed(0)).join(' ')})`,
+  );
 }

@@ -1,17 +1,15 @@
 /**
  * Measures `etcd-ops ui` on a backup chain of more than 1 GB: the first load, and paging through the keys of an opened point in time.
  *
- *     node bench/src/console-keys-bench.ts [--keys 1000000] [--runs 5]
+ *     bin/bench console-keys [--keys 1000000] [--runs 5]
  *
  * Every run reads a different point in time, so no response comes from a cache. Like the page, it compares that state with the newest one.
- * Needs Debian's Chromium. Appends to bench/results/console-<date>.txt.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { spawnGuarded, tempDir } from '@etcd-ops/local-servers';
 import { openBrowser } from '@etcd-ops/test';
 import { describeLoads, describeTimes, loadPage, untilDrawn, type Page } from './console/page-load.ts';
-import { say, TODAY } from './console/report.ts';
 import { makeData } from './engine-data.ts';
 import { until } from './scale/process-facts.ts';
 
@@ -21,10 +19,10 @@ const { values } = parseArgs({
 const [keys, runs] = [Number(values.keys), Number(values.runs)];
 const PROGRAM = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
 const FOLDER = '/registry/bench/';
-const SHAPE = { name: 'keys', keys, fullRows: 1_000_000, valueBytes: 1_000 };
-const DELTAS = { deltas: 10, deltaRows: 50_000, deltaValueBytes: 1_000 };
+const SHAPE = { name: 'keys', keys, fullRows: keys, valueBytes: 1_000 };
+const DELTAS = { deltas: 10, deltaRows: Math.ceil(keys / 20), deltaValueBytes: 1_000 };
 /** The distance between the revisions that consecutive runs read, and between the first run's revision and the newest revision. */
-const STEP_REVISIONS = 5_000;
+const STEP_REVISIONS = Math.ceil(keys / 200);
 const WAIT_MS = 120_000;
 
 await using opened = new AsyncDisposableStack();
@@ -40,11 +38,13 @@ const browser = opened.use(await openBrowser());
 const newest = `${revision}@1`;
 let moments = 0;
 
-await say(`${TODAY}: ${keys} keys in a chain of ${((fullBytes + deltaBytes) / 1e9).toFixed(2)} GB`);
-await say(
+console.log(
+  `${new Date().toISOString()}: ${keys} keys in a chain of ${((fullBytes + deltaBytes) / 1e9).toFixed(2)} GB`,
+);
+console.log(
   `  timeline page  | ${await describeLoads(browser, { url: link.origin, cookie, usable: '[role=slider]' }, runs)}`,
 );
-await say(`  opening        | ${(await timed(async () => await open(newest))).toFixed(0)} ms`);
+console.log(`  opening        | ${(await timed(async () => await open(newest))).toFixed(0)} ms`);
 const nodeOf = (key: string): string => Buffer.from(key).toString('base64url');
 const middle = `${FOLDER}${String(Math.floor(keys / 2)).padStart(9, '0')}`;
 const counts = 'if-quick';
@@ -83,7 +83,7 @@ async function measure(what: string, route: string, query: Record<string, string
     const moment = await nextMoment(run);
     times.push(await timed(async () => await ask(moment, path)));
   }
-  await say(`  ${what.padEnd(14)} | ${describeTimes(times)}`);
+  console.log(`  ${what.padEnd(14)} | ${describeTimes(times)}`);
 }
 
 /**
@@ -106,7 +106,7 @@ async function measureTree(): Promise<void> {
     times.push(await timed(openFolder));
     await untilCounted(page);
   }
-  await say(`  page, drawn    | ${describeTimes(times)}`);
+  console.log(`  page, drawn    | ${describeTimes(times)}`);
 }
 
 /** Waits until the server has finished counting keys, so that the counting does not slow down the next run. */

@@ -1,10 +1,9 @@
 /**
  * Compares the CPU time of watcher, NATS and uploader with that of the etcd that they back up:
  *
- *     node bench/src/cost-bench.ts [--rate 300] [--seconds 30] [--runs 5] [--burst 10] [--beside CHECKOUT] [--profile DIR]
+ *     bin/bench cost [--rate 300] [--seconds 30] [--runs 5] [--burst 10] [--profile DIR]
  *
- * A run lasts until its last write is in the store. The first one includes the time in which V8 compiles the services. Another checkout
- * gets its own etcd and NATS, and runs at the same time. Needs Linux and root.
+ * A run lasts until its last write is in the store. The first one includes the time in which V8 compiles the services. Needs root.
  */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -21,7 +20,6 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '5' },
     /** The number of writes that are sent together. etcd syncs them together, which saves much CPU and so makes our share look larger. */
     burst: { type: 'string', default: '10' },
-    beside: { type: 'string' },
     /** A folder in which the services write CPU profiles. Profiling increases the measured costs. */
     profile: { type: 'string' },
   },
@@ -39,7 +37,7 @@ async function readCpu({ etcds, services, nats }: RealFleet): Promise<CpuSeconds
   };
 }
 
-async function measure(name: string, fleet: RealFleet): Promise<void> {
+async function measure(): Promise<void> {
   const ratios: number[] = [];
   for (let run = 1; run <= Number(values.runs); run++) {
     const [begunMs, before] = [performance.now(), await readCpu(fleet)];
@@ -50,10 +48,10 @@ async function measure(name: string, fleet: RealFleet): Promise<void> {
     ratios.push((used('watcher') + used('NATS') + used('uploader')) / used('etcd'));
     const parts = PARTS.map((part) => `${part} ${used(part).toFixed(2)} s`).join(', ');
     const seconds = ((performance.now() - begunMs) / 1_000).toFixed(0);
-    console.log(`${name}, run ${run} in ${seconds} s: ${parts}; ratio ${ratios.at(-1)!.toFixed(2)}`);
+    console.log(`run ${run} in ${seconds} s: ${parts}; ratio ${ratios.at(-1)!.toFixed(2)}`);
   }
   const peaks = fleet.services.readings().map((one) => `${one.name} ${one.peakMb.toFixed(0)} MB`);
-  console.log(`${name}: median ratio ${median(ratios).toFixed(2)}; peak RSS: ${peaks.join(', ')}`);
+  console.log(`median ratio ${median(ratios).toFixed(2)}; peak RSS: ${peaks.join(', ')}`);
   await fleet.services.stop();
 }
 
@@ -61,11 +59,9 @@ using _priority = new CpuGroups();
 const counts = { watcher: 1, uploader: 1, scheduler: 1 };
 const options = { etcds: 1, clusters: 1, counts, fsync: true, signal: interruption() };
 const nodeFlags = values.profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(values.profile)}`];
-await using own = await startRealFleet({ ...options, nodeFlags });
-await using other =
-  values.beside === undefined ? undefined : await startRealFleet({ ...options, checkout: resolve(values.beside) });
+await using fleet = await startRealFleet({ ...options, nodeFlags });
 console.log(
-  `${values.rate} writes a second for ${values.seconds} s; etcd ${own.etcds[0]!.version}, NATS ${own.nats.version}`,
+  `${values.rate} writes a second for ${values.seconds} s; etcd ${fleet.etcds[0]!.version}, NATS ${fleet.nats.version}`,
 );
-await Promise.all([measure('this checkout', own), other && measure('the other checkout', other)]);
+await measure();
 console.log(describeMachine());

@@ -1,18 +1,21 @@
 /**
  * The cost of looking for deletions in captured rows, and of `etcd-ops deleted` for a day.
  *
- *     node bench/src/deleted-bench.ts [megabytes of the day, default 3000]
+ *     bin/bench deleted [--megabytes 3000]
  *
  * A tenth of the rows create a key, and a namespace of 200 objects is deleted every hour. Only the last delta has its rows on disk, because
  * the command should read no other delta. Reading one would fail the run.
  */
-import { execFileSync } from 'node:child_process';
+import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { DeltaEncoder, deltaKey, encodeKeyValue, LocalStore, RowBlock, RowBlockBuilder } from '@etcd-ops/core';
 import { ChangeScanner, KnownRegistries, listDeletions, putSummary, removalsOf } from '@etcd-ops/undo/deletions';
 import { tempDir } from '@etcd-ops/test-kit';
+import { timedRun } from './timed-run.ts';
 
+const { values } = parseArgs({ options: { megabytes: { type: 'string', default: '3000' } } });
 const ROWS_A_DELTA = 8_000;
 const DAY_MS = 86_400_000;
 const PLACE = { cluster: 'bench', timeline: 1 };
@@ -52,7 +55,7 @@ function cpuMs(): number {
   return (user + system) / 1_000;
 }
 
-const deltas = Math.ceil(Number(process.argv[2] ?? 3_000) / 8);
+const deltas = Math.ceil(Number(values.megabytes) / 8);
 await using scratch = tempDir();
 const store = new LocalStore(scratch.file('store'));
 let scanMs = 0;
@@ -80,7 +83,9 @@ for (let index = 0; index < deltas; index++) {
 console.log(`looking for deletions: ${((scanMs * 1e6) / (deltas * ROWS_A_DELTA)).toFixed(0)} ns of CPU for each row`);
 
 const program = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
-const command = `TIMEFORMAT='%R s, of which CPU: %U s + %S s'; time "$0" deleted --bucket "$1" --cluster-name bench | tail -n 3`;
+const command = [program, 'deleted', '--bucket', scratch.file('store'), '--cluster-name', PLACE.cluster];
 for (let run = 0; run < 3; run++) {
-  execFileSync('bash', ['-c', command, program, scratch.file('store')], { stdio: 'inherit' });
+  const { wallMs, cpuMs: usedMs, stdout } = await timedRun(command);
+  assert.match(stdout, /shop-[0-9]/, 'The command lists no deleted namespace');
+  console.log(`etcd-ops deleted: ${(wallMs / 1_000).toFixed(2)} s, CPU ${(usedMs / 1_000).toFixed(2)} s`);
 }

@@ -1,19 +1,19 @@
 /**
- * Measures what looking for deletions costs, beside a checkout of 0.2, which does not look for them:
+ * Measures the CPU time of a daemon for each captured event, and how much of that time is spent on detecting deletions:
  *
- *     node bench/src/detection-bench.ts --beside ../etcd-ops-0.2 [--seconds 20] [--warm-up 32] [--rate 2000] [--shapes updates,kubernetes,queue]
+ *     bin/bench detection [--seconds 20] [--warm-up 32] [--rate 2000] [--shapes updates,kubernetes,queue]
  *
- * A daemon of each version (`snapshot`: watcher, uploader and scheduler in one process) captures the same etcd at the same time, so other
- * load on the machine disturbs both alike. Deltas have the default period. The ratio includes every change since 0.2. So the
- * stored deltas are then reviewed again in another process, which shows what detection alone costs. Needs Linux.
+ * The daemon (`snapshot`: watcher, uploader and scheduler in one process) uploads deltas at the default period. Another process then reviews
+ * the stored deltas again, which shows what detection alone costs.
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
+import { LocalStore, readInventory, type TimelineInventory } from '@etcd-ops/core';
 import { EtcdKeys, EtcdMember } from '@etcd-ops/etcd-client';
 import { findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
 import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-kit';
@@ -22,7 +22,6 @@ import { memoryOf, until } from './scale/process-facts.ts';
 
 const { values } = parseArgs({
   options: {
-    beside: { type: 'string' },
     seconds: { type: 'string', default: '20' },
     /** The unmeasured warm-up time of each shape, in seconds. V8 compiles the detection code during the first three deltas. */
     'warm-up': { type: 'string', default: '32' },
@@ -32,7 +31,6 @@ const { values } = parseArgs({
     'node-flags': { type: 'string', default: '' },
   },
 });
-if (values.beside === undefined) throw new Error('Name a checkout of 0.2 with --beside');
 
 const PERIOD_MS = 10_000;
 const TICK_MS = 10;
@@ -91,21 +89,23 @@ const keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
 const member = opened.use(new EtcdMember(etcd.endpoint, { endpoints: [] }));
 const lease = await keys.grantLease(3_600);
 
-async function startDaemon(name: string, root?: string): Promise<number> {
-  const flags = [...SERVICE_NODE_FLAGS, ...values['node-flags'].split(' ').filter(Boolean)];
-  const place = ['--bucket', scratch.file(name), '--state-dir', scratch.file(`${name}-state`)];
-  const daemon = await spawnGuarded(
-    process.execPath,
-    [
-      ...[...flags, await bundledProgram(root), 'snapshot', '--endpoints', etcd.endpoint, ...place],
-      ...['--delta-snapshot-period', `${PERIOD_MS}ms`, '--cluster-name', CLUSTER],
-    ],
-    { env: { ...process.env, ...serviceEnvironment(), ETCD_OPS_NATS_SERVER: findBinary('nats-server') } },
-  );
-  opened.defer(() => daemon.stop());
-  const message = (): string => daemon.log();
-  await until(() => message().includes('A full snapshot was stored'), { timeoutMs: 60_000, message });
-  return daemon.pid;
+const bucket = scratch.file('store');
+mkdirSync(bucket);
+const daemon = await spawnGuarded(
+  process.execPath,
+  [
+    ...[...SERVICE_NODE_FLAGS, ...values['node-flags'].split(' ').filter(Boolean), await bundledProgram()],
+    ...['snapshot', '--endpoints', etcd.endpoint, '--bucket', bucket, '--state-dir', scratch.file('state')],
+    ...['--delta-snapshot-period', `${PERIOD_MS}ms`, '--cluster-name', CLUSTER],
+  ],
+  { env: { ...process.env, ...serviceEnvironment(), ETCD_OPS_NATS_SERVER: findBinary('nats-server') } },
+);
+opened.defer(() => daemon.stop());
+
+async function awaitStored(isStored: (timeline: TimelineInventory) => boolean): Promise<void> {
+  const check = async (): Promise<boolean> =>
+    (await readInventory(new LocalStore(bucket), CLUSTER)).timelines.some(isStored);
+  await until(check, { timeoutMs: 60_000, pollMs: 200, message: () => daemon.log() });
 }
 
 const written = new Map<string, number>();
@@ -127,39 +127,34 @@ async function load(shape: string, ms: number): Promise<number> {
   return next - first;
 }
 
-const pids = await Promise.all([startDaemon('this'), startDaemon('old', resolve(values.beside))]);
-const measured: { shape: string; revisions: string; old: number }[] = [];
+await awaitStored(({ fulls }) => fulls.length > 0);
+const measured: { shape: string; revisions: string; cpuUs: number }[] = [];
 for (const shape of values.shapes.split(',')) {
   // Warm up, so that V8 compiles the code for this shape and the last delta of the previous shape is uploaded.
   await load(shape, Number(values['warm-up']) * 1_000);
   const { revision: first } = await member.linearizableRead();
-  const before = pids.map(cpuOf);
+  const before = cpuOf(daemon.pid);
   const events = await load(shape, Number(values.seconds) * 1_000);
-  const [own, old] = pids.map((pid, index) => (cpuOf(pid) - before[index]!) / events) as [number, number];
-  measured.push({ shape, revisions: `${first}-${(await member.linearizableRead()).revision}`, old });
-  const [ownMb, oldMb] = pids.map((pid) => memoryOf(pid).peakMb.toFixed(0));
+  const cpuUs = (cpuOf(daemon.pid) - before) / events;
+  const { revision: head } = await member.linearizableRead();
+  // A delta counts for the shape in which it ends, so each shape needs at least one.
+  await awaitStored(({ deltas }) => deltas.some(({ last }) => last === head));
+  measured.push({ shape, revisions: `${first}-${head}`, cpuUs });
   console.log(
-    `${shape} (${SHAPES[shape]!.about}), ${events} events: ${own.toFixed(1)} us of CPU for each, ${old.toFixed(1)} beside it, ` +
-      `ratio ${(own / old).toFixed(3)}; peak ${ownMb} MB and ${oldMb} MB; load ${loadavg()[0]!.toFixed(1)}`,
+    `${shape} (${SHAPES[shape]!.about}), ${events} events: ${cpuUs.toFixed(1)} us of CPU for each; ` +
+      `peak ${memoryOf(daemon.pid).peakMb.toFixed(0)} MB; load ${loadavg()[0]!.toFixed(1)}`,
   );
 }
 
 const { stdout } = await promisify(execFile)(
   process.execPath,
-  [
-    ...SERVICE_NODE_FLAGS,
-    REVIEW_COST,
-    etcd.endpoint,
-    scratch.file('this'),
-    CLUSTER,
-    ...measured.map(({ revisions }) => revisions),
-  ],
+  [...SERVICE_NODE_FLAGS, REVIEW_COST, etcd.endpoint, bucket, CLUSTER, ...measured.map(({ revisions }) => revisions)],
   { env: { ...process.env, ...serviceEnvironment() } },
 );
 const costs = JSON.parse(stdout) as number[];
-for (const [index, { shape, old }] of measured.entries()) {
+for (const [index, { shape, cpuUs }] of measured.entries()) {
   const cost = costs[index]!;
   console.log(
-    `${shape}, detection alone: ${cost.toFixed(1)} us for each event, ${((100 * cost) / old).toFixed(1)} % of the CPU beside it`,
+    `${shape}, detection alone: ${cost.toFixed(1)} us for each event, ${((100 * cost) / cpuUs).toFixed(1)} % of the daemon's CPU time`,
   );
 }

@@ -1,12 +1,11 @@
 /**
  * Backs up a real etcd to a distant MinIO, destroys the etcd, and compares its restore with an AWS CLI download of the full snapshot:
  *
- *     node bench/src/distant-restore-bench.ts [--gigabytes 1] [--runs 3] [--latency 80] [--rate 10] [--released DIR] [--scratch DIR]
+ *     bin/bench distant-restore [--gigabytes 1] [--runs 3] [--latency 80] [--rate 10] [--scratch DIR]
  *
  * `--latency` is the round-trip time in milliseconds, and `--rate` is the MB/s of each connection. The backups are compressed and
  * encrypted. The values are random, so about `--gigabytes` are transferred. The AWS CLI uses its defaults, and neither decrypts nor syncs.
- * Each restore must have the same HashKV as the lost etcd. `--released` also compares with another checkout, without the simulated link.
- * The compared programs run alternately. Needs GNU time, etcd 3.5, MinIO and `aws`.
+ * Each restore must have the same HashKV as the lost etcd. The compared programs run alternately.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,9 +15,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Identities, openStore, readInventory, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
+import { findBinary } from '@etcd-ops/local-servers';
 import { startMinio } from '@etcd-ops/test-kit';
 import { makeData } from './engine-data.ts';
-import { findOfficial, LiveEtcd } from './live-etcd.ts';
+import { LiveEtcd } from './live-etcd.ts';
 import { startPacedLink } from './paced-link.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 import { touchMemory } from './touch-memory.ts';
@@ -29,7 +29,6 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '3' },
     latency: { type: 'string', default: '80' },
     rate: { type: 'string', default: '10' },
-    released: { type: 'string' },
     scratch: { type: 'string', default: tmpdir() },
   },
 });
@@ -76,16 +75,9 @@ const download = [
   target,
 ];
 await race(`${values.latency} ms away, ${values.rate} MB/s for each connection`, {
-  'etcd-ops': () => restore(program, link.endpoint),
+  'etcd-ops': () => restore(),
   'aws s3 cp': () => timedRun(download, env),
 });
-if (values.released !== undefined) {
-  const released = join(values.released, 'bin', 'etcd-ops');
-  await race('on loopback', {
-    'etcd-ops': () => restore(program, minio.endpoint),
-    released: () => restore(released, minio.endpoint),
-  });
-}
 
 async function backUpAndLose(): Promise<{ full: FullEntry; hash: string }> {
   await using etcd = await startSource();
@@ -94,7 +86,7 @@ async function backUpAndLose(): Promise<{ full: FullEntry; hash: string }> {
   const flags = [
     ...['--preset', 'recommended', '--endpoints', etcd.endpoint, '--state-dir', join(scratch, 'state')],
     ...['--encryption-recipients', key.recipients[0]!, '--delta-snapshot-period', '1s', '--log-level', 'error'],
-    ...['--defrag-schedule', 'never', '--proof-schedule', 'never', ...storeFlags(link.endpoint)],
+    ...['--defrag-schedule', 'never', '--proof-schedule', 'never', ...storeFlags()],
   ];
   await using running = new AsyncDisposableStack();
   const daemon = spawn(program, ['snapshot', ...flags], { env: { ...process.env, ...env }, stdio: 'inherit' });
@@ -123,19 +115,22 @@ async function backUpAndLose(): Promise<{ full: FullEntry; hash: string }> {
 
 async function startSource(): Promise<LiveEtcd> {
   const keys = Math.round(BYTES / VALUE_BYTES);
-  const rows = { fullRows: keys, keys, valueBytes: VALUE_BYTES, noiseBytes: 2 ** 27 };
+  const rows = {
+    fullRows: keys,
+    keys,
+    valueBytes: VALUE_BYTES,
+    noiseBytes: Math.min(2 ** 27, 2 ** Math.ceil(Math.log2(BYTES))),
+  };
   const data = await makeData(scratch, { name: 'source', ...rows, deltas: 0, deltaRows: 0, deltaValueBytes: 0 });
   await timedRun([program, 'restore', '--bucket', data.bucket, '--cluster-name', data.cluster, '--data-dir', target]);
   await rm(data.bucket, { recursive: true });
-  return await LiveEtcd.start(root, target);
+  return await LiveEtcd.start(target);
 }
 
-async function restore(command: string, endpoint: string): Promise<TimedRun> {
-  // The first call after a change of the sources bundles them.
-  await timedRun([command, 'version']);
-  const flags = [...storeFlags(endpoint), '--identity-file', keyFile, '--data-dir', target];
-  const run = await timedRun([command, 'restore', ...flags], env);
-  await using etcd = await LiveEtcd.start(root, target);
+async function restore(): Promise<TimedRun> {
+  const flags = [...storeFlags(), '--identity-file', keyFile, '--data-dir', target];
+  const run = await timedRun([program, 'restore', ...flags], env);
+  await using etcd = await LiveEtcd.start(target);
   const hash = await hashOf(etcd);
   if (hash !== lost.hash) throw new Error(`The restored etcd has ${hash}`);
   console.log(`  the restored etcd has ${hash}, too`);
@@ -143,7 +138,7 @@ async function restore(command: string, endpoint: string): Promise<TimedRun> {
 }
 
 async function hashOf({ endpoint }: LiveEtcd): Promise<string> {
-  const etcdctl = findOfficial(root, 'etcdctl', '3.5') ?? 'etcdctl';
+  const etcdctl = findBinary('etcdctl', '3.5')!;
   const flags = ['--endpoints', endpoint, '--command-timeout', '5m', '--write-out', 'json'];
   const { stdout } = await timedRun([etcdctl, 'endpoint', 'hashkv', ...flags]);
   const [{ HashKV }] = JSON.parse(stdout) as [{ HashKV: { hash: number; header: { revision: number } } }];
@@ -172,6 +167,15 @@ async function race(title: string, contestants: Record<string, () => Promise<Tim
   console.log(`${wall} times the wall time and ${cpu} times the CPU of ${all[1]!.name}`);
 }
 
-function storeFlags(endpoint: string): string[] {
-  return ['--bucket', `s3://${NAME}`, '--cluster-name', NAME, '--store-endpoint', endpoint, '--store-region', REGION];
+function storeFlags(): string[] {
+  return [
+    '--bucket',
+    `s3://${NAME}`,
+    '--cluster-name',
+    NAME,
+    '--store-endpoint',
+    link.endpoint,
+    '--store-region',
+    REGION,
+  ];
 }

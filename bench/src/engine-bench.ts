@@ -1,23 +1,23 @@
 /**
- * Compares the engine with the official programs, `cp`, and the checkout of an earlier release in one run:
+ * Compares the engine with etcd's own tools and with `cp`:
  *
- *     node bench/src/engine-bench.ts [--runs 5] [--shapes 100mb,1gb,peer,peerOld,rows300] [--jobs restore,check,...] [--scratch DIR] [--out FILE]
- *         [--released DIR] [--also-without-sha]
+ *     bin/bench engine [--runs 5] [--shapes 100mb,1gb,peer,peerOld,rows300] [--jobs restore,check,...] [--scratch DIR] [--also-without-sha]
  *
- * Contestants of a job take turns, so that other load on the machine affects all of them. Prints a table of medians and ratios, with
- * `--also-without-sha` a second one for the CPU with its SHA instructions hidden, and writes every single run to the file. Needs GNU time.
- * Official programs are searched in `.tools/deb`, gardener's `etcdbrctl` in `.tools/built`, and both on PATH.
+ * Contestants of a job take turns, so that other load on the machine affects all of them. Prints every run, and then a table of medians and
+ * ratios. `--also-without-sha` adds a second table, for the CPU with its SHA instructions hidden. With ETCD_OPS_BUILD_PEERS=1, Gardener's
+ * `etcdbrctl` is built with Go and joins the restores with deltas.
  */
-import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { findBinary } from '@etcd-ops/local-servers';
 import { serviceEnvironment, SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { bundledScript } from './bundle.ts';
 import { cpuKinds, sha256Clock, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type BenchData, type ShapeName } from './engine-data.ts';
 import { bytesOf, chainJobs, fullJobs, madeDirectory, type Contestant, type Job, type Tools } from './engine-jobs.ts';
-import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
+import { findBuilt, LiveEtcd } from './live-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 import { touchMemory } from './touch-memory.ts';
 
@@ -28,15 +28,11 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: '' },
     shapes: { type: 'string', default: '100mb,1gb,peer,rows300' },
     scratch: { type: 'string', default: tmpdir() },
-    out: { type: 'string' },
     'also-without-sha': { type: 'boolean', default: false },
-    released: { type: 'string' },
   },
 });
 const root = join(import.meta.dirname, '..', '..');
 const date = new Date().toISOString().slice(0, 10);
-const out = values.out ?? join(root, 'bench', 'results', `engine-${date}.txt`);
-const lines: string[] = [];
 
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
 try {
@@ -44,11 +40,10 @@ try {
     node: process.execPath,
     root,
     scratch,
-    etcdutl35: findOfficial(root, 'etcdutl', '3.5'),
-    etcdctl34: findOfficial(root, 'etcdctl', '3.4'),
-    etcdctl35: findOfficial(root, 'etcdctl', '3.5'),
-    etcdbrctl: findBuilt(root, 'etcdbrctl'),
-    released: values.released,
+    etcdutl35: findBinary('etcdutl', '3.5'),
+    etcdctl34: findBinary('etcdctl', '3.4'),
+    etcdctl35: findBinary('etcdctl', '3.5'),
+    etcdbrctl: findBuilt('etcdbrctl'),
   };
   // The scripts of this folder get the same compile cache that bin/etcd-ops uses.
   process.env['NODE_COMPILE_CACHE'] ??= join(root, '.tools', 'compile-cache');
@@ -57,10 +52,12 @@ try {
     rows: [] as string[][],
   }));
   const names = kinds.map(({ kind }) => kind.name).join('; ');
-  say(`${date}: ${cpus().length} x ${names}; ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`);
+  console.log(`${date}: ${cpus().length} x ${names}; ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`);
   for (const name of values.shapes.split(',')) {
     const data = await makeData(scratch, SHAPES[name as ShapeName]);
-    say(`shape ${data.shape.name}: full ${data.fullBytes} B, deltas ${data.deltaBytes} B, revision ${data.revision}`);
+    console.log(
+      `shape ${data.shape.name}: full ${data.fullBytes} B, deltas ${data.deltaBytes} B, revision ${data.revision}`,
+    );
     const jobs = data.deltaBytes > 0 ? chainJobs(data, tools) : fullJobs(data, tools);
     for (const { kind, rows } of kinds) {
       for (const job of jobs) rows.push(...(await runJob(job, data, kind)));
@@ -70,8 +67,8 @@ try {
     await rm(madeDirectory(tools), { recursive: true, force: true });
   }
   for (const { kind, rows } of kinds) {
-    say(`\n${kind.name}\n`);
-    say(
+    console.log(`\n${kind.name}\n`);
+    console.log(
       table(
         ['job', 'shape', 'who', 'wall ms', 'min..max', 'CPU ms', 'RSS MB', 'MB/s', 'wall ratio', 'CPU ratio', 'result'],
         rows,
@@ -80,8 +77,6 @@ try {
   }
 } finally {
   await rm(scratch, { recursive: true, force: true });
-  await mkdir(dirname(out), { recursive: true });
-  await appendFile(out, `${lines.join('\n')}\n`);
 }
 
 /** Runs the jobs that need a running etcd: saving a snapshot, and the server's HashKV. That etcd is started from our own restore. */
@@ -98,7 +93,7 @@ async function runLiveJobs(data: BenchData, tools: Tools, kind: CpuKind): Promis
     '--data-dir',
     dir,
   ]);
-  await using etcd = await LiveEtcd.start(root, dir);
+  await using etcd = await LiveEtcd.start(dir);
   const copy = join(scratch, 'saved.db');
   const stream = await bundledScript('engine-save.ts', join(scratch, 'bundle'));
   const prepare = async (): Promise<void> => rm(copy, { force: true });
@@ -153,7 +148,7 @@ async function runJob(job: Job, data: BenchData, kind: CpuKind): Promise<string[
       // The first round warms the page cache and the compile cache.
       if (round > 0) runs[index]!.push(run);
       if (contestant.resultPath !== undefined) sizes.set(contestant, await bytesOf(contestant.resultPath));
-      say(
+      console.log(
         [job.name, job.shape, contestant.name, round === 0 ? 'warm-up' : `run ${round}`].join(' | ') +
           ` | ${run.wallMs.toFixed(0)} ms, CPU ${run.cpuMs.toFixed(0)} ms, ${run.rssMb.toFixed(0)} MB, load ${loadavg()[0]?.toFixed(1)}, sha256sum ${clock} MB/s ${engineFacts(run.stdout)}`,
       );
@@ -197,9 +192,4 @@ function table(head: readonly string[], rows: readonly string[][]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell, column) => cell.padEnd(widths[column]!)).join(' | ')} |`;
   return [line(head), `|${widths.map((width) => '-'.repeat(width + 2)).join('|')}|`, ...rows.map(line)].join('\n');
-}
-
-function say(line: string): void {
-  lines.push(line);
-  console.log(line);
 }

@@ -45,7 +45,7 @@ export interface Shape {
   noiseBytes?: number;
   /**
    * If set, the repository records that the cluster kept this many revisions in a database of the full snapshot's size. With `all`, it kept
-   * every revision and the database grew. If unset, the repository has no such record, as in release 0.2.
+   * every revision and the database grew. If unset, the repository has no such record.
    */
   keptRevisions?: number | 'all';
 }
@@ -60,7 +60,17 @@ const peer = {
   deltaRows: 131_812,
   deltaValueBytes: 1680,
 };
+const tiny = { fullRows: 3000, valueBytes: 1000, keys: 1000 };
 export const SHAPES = {
+  tiny: { ...base, ...tiny, name: '4 MB' },
+  tinyChain: {
+    ...tiny,
+    name: '4 MB + 1,000 revisions',
+    deltas: 24,
+    deltaRows: 1000,
+    deltaValueBytes: 1000,
+    keptRevisions: 'all',
+  },
   '100mb': { ...base, name: '100 MB', fullRows: 90_000, valueBytes: 1000, keys: 30_000 },
   '1gb': { ...base, name: '1 GB', fullRows: 900_000, valueBytes: 1000, keys: 300_000 },
   peer: { ...peer, name: '344 MB + 131,812 revisions / 232 MB', keptRevisions: 'all' },

@@ -33,8 +33,6 @@ export interface Tools {
   etcdctl35: string | undefined;
   /** gardener's etcd-backup-restore. */
   etcdbrctl: string | undefined;
-  /** A checkout of an earlier release. */
-  released: string | undefined;
 }
 
 const API = { ETCDCTL_API: '3' };
@@ -70,7 +68,6 @@ export function fullJobs(data: BenchData, tools: Tools): Job[] {
       shape: shape.name,
       contestants: [
         { name: 'etcd-ops', command: restoreCommand(data, tools, dir), prepare: clean },
-        ...releasedRestore(data, tools, dir, clean),
         ...official('etcdutl 3.5', tools.etcdutl35, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         ...official('etcdctl 3.4', tools.etcdctl34, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         { name: 'cp, sync', command: ['sh', '-c', `cp '${fullPath}' '${copy}' && sync '${copy}'`], prepare: clean },
@@ -127,7 +124,6 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
       shape: shape.name,
       contestants: [
         { name: 'etcd-ops', command: restoreCommand(data, tools, dir), prepare: clean },
-        ...releasedRestore(data, tools, dir, clean),
         {
           name: 'cp -r, sync',
           // `sync` of a folder does not sync the files in it.
@@ -169,9 +165,6 @@ function maintenanceJob(command: string, { shape, bucket, cluster }: BenchData, 
     await timedRun(['cp', '-al', bucket, linked]);
   };
   const contestants = [{ name: 'etcd-ops', command: ourCommand(tools, ...args), prepare }];
-  if (tools.released !== undefined) {
-    contestants.push({ name: 'released', command: ourCommand({ ...tools, root: tools.released }, ...args), prepare });
-  }
   return { name: `${command} deltas`, shape: shape.name, contestants };
 }
 
@@ -214,11 +207,6 @@ function verifyJob({ shape, bucket, cluster }: BenchData, tools: Tools): Job {
 /** Directory for data that contestants of a shape need and that is created once. */
 export function madeDirectory(tools: Tools): string {
   return join(tools.scratch, 'made');
-}
-
-function releasedRestore(data: BenchData, tools: Tools, dir: string, prepare: () => Promise<void>): Contestant[] {
-  if (tools.released === undefined) return [];
-  return [{ name: 'released', command: restoreCommand(data, { root: tools.released }, dir), prepare }];
 }
 
 export function restoreCommand(data: BenchData, tools: Pick<Tools, 'root'>, dir: string): string[] {

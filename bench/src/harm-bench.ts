@@ -1,7 +1,7 @@
 /**
  * Measures what one large deletion costs etcd while it is watched by the watcher, by `mirror --from-cluster` and by `etcdctl watch`.
  *
- *     node bench/src/harm-bench.ts [--keys 100000,1000000] [--rounds 3] > bench/results/harm-<date>.txt
+ *     bin/bench harm [--keys 100000,1000000] [--rounds 3]
  *
  * Each follower gets a new etcd with the same keys. etcd's CPU time is counted from the deletion until the follower has received all of it.
  */

@@ -1,6 +1,11 @@
-// Compares `recover cluster --ssh` with a script of the usual manual procedure, alternating on the same three hosts:
-//   bin/real-node workstation node bench/src/hosts-bench.ts --megabytes 1000 --runs 3
-// Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup.
+/**
+ * Compares `recover cluster --ssh` with a script of the usual manual procedure, alternating on the same three hosts:
+ *
+ *     bin/bench hosts [--megabytes 1000] [--runs 3]
+ *
+ * Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup. Needs root and
+ * debootstrap.
+ */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,11 +1,11 @@
 /**
  * Shows whether the resource usage of a daemon levels off, in an accelerated run in which one minute represents one day:
  *
- *     node bench/src/life-bench.ts [--minutes 60] [--writes 5]
+ *     bin/bench life [--minutes 60] [--writes 5]
  *
  * Each minute has a full snapshot, a test restore, a merge, a compaction and a retention run that keeps seven full snapshots. The last
  * third of the run is compared with the second third, because the bucket is still filling during the first. Exits with code 1 if a value
- * that has no limit is still growing. Needs Linux.
+ * that has no limit is still growing. A run of less than three minutes makes no such comparison.
  */
 import { randomBytes } from 'node:crypto';
 import { readdir, stat, writeFile } from 'node:fs/promises';
@@ -58,6 +58,7 @@ const daemon = await spawnGuarded(
 );
 running.defer(() => daemon.stop(30_000));
 const bus = running.use(await eventually(() => connectToDaemon(stateDir, 'life')));
+await eventually(() => readdir(join(bucket, cluster.name)), { timeoutMs: MINUTE_MS });
 let written = 0;
 const writer = setInterval(() => void write().catch(() => undefined), 1_000 / Number(values.writes));
 running.defer(() => clearInterval(writer));
@@ -103,8 +104,8 @@ while (samples.length < Number(values.minutes)) {
   if (samples.push(one) === 1) console.log(row(['minute', ...Object.keys(one)]));
   console.log(row([samples.length, ...Object.values(one).map(Math.round)]));
 }
-const third = Math.max(1, Math.floor(samples.length / 3));
-for (const name of Object.keys(samples[0]!)) {
+const third = Math.floor(samples.length / 3);
+for (const name of third === 0 ? [] : Object.keys(samples[0]!)) {
   const median = (part: typeof samples): number => part.map((one) => one[name]!).toSorted((a, b) => a - b)[third >> 1]!;
   const [before, after] = [median(samples.slice(-2 * third, -third)), median(samples.slice(-third))];
   const isLevel = after <= before * LEVEL_RATIO_MAX;

@@ -3,8 +3,9 @@
  * the retention plan. Compares them with the SDK, one page after the other, and with a directory walk in Node.js. In each round they take
  * turns, each in a separate process. The server answers from memory in another process, each page after --page-ms, as over a network.
  *
- *     node bench/src/listing-bench.ts [--objects 100000] [--rounds 3] [--page-ms 0]
+ *     bin/bench listing [--objects 100000] [--rounds 3] [--page-ms 0]
  */
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -20,7 +21,8 @@ import { median, timedRun } from './timed-run.ts';
 interface Listed {
   wallMs: number;
   cpuMs: number;
-  objects: number;
+  /** The number of objects that were found. The run of a whole command does not count them. */
+  objects?: number;
 }
 
 const { values } = parseArgs({
@@ -34,6 +36,7 @@ const { values } = parseArgs({
 const root = join(import.meta.dirname, '..', '..');
 const [accessKeyId, secretAccessKey, bucket] = ['AKLISTING', 'a-secret-of-the-listing', 'backups'];
 const env = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+let written = 0;
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-listing-'));
 try {
   await using server = await AskedProcess.start<object, { endpoint: string }>(
@@ -64,9 +67,7 @@ try {
     const all = runs[index]!;
     const wall = median(all.map(({ wallMs }) => wallMs)).toFixed(0);
     const cpu = median(all.map(({ cpuMs }) => cpuMs)).toFixed(0);
-    console.log(
-      `${name.padEnd(24)} wall ${wall.padStart(6)} ms, CPU ${cpu.padStart(6)} ms, ${all[0]!.objects} objects`,
-    );
+    console.log(`${name.padEnd(24)} wall ${wall.padStart(6)} ms, CPU ${cpu.padStart(6)} ms`);
   }
 } finally {
   await rm(scratch, { recursive: true, force: true });
@@ -77,6 +78,7 @@ async function writeLocal(directory: string): Promise<void> {
     const path = join(directory, key);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, body);
+    written++;
   }
 }
 
@@ -86,14 +88,13 @@ async function listed(way: Way, spec: StoreSpec): Promise<Listed> {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  return JSON.parse(await text(child.stdout)) as Listed;
+  const found = JSON.parse(await text(child.stdout)) as Listed;
+  assert.equal(found.objects, written, `${spec.provider}, ${way}: wrong number of objects`);
+  return found;
 }
 
 async function command(spec: StoreSpec, endpoint?: string): Promise<Listed> {
   const args = ['list', '--storage-provider', spec.provider, '--bucket', spec.bucket, '--cluster-name', LISTED_CLUSTER];
   const at = endpoint === undefined ? [] : ['--store-endpoint', endpoint, '--store-region', 'us-east-1'];
-  const { wallMs, cpuMs, stdout } = await timedRun([join(root, 'bin', 'etcd-ops'), ...args, ...at], env);
-  const [, fulls = '', deltas = ''] = /([\d,]+) full snapshots and ([\d,]+) deltas/.exec(stdout) ?? [];
-  const [full, delta] = [fulls, deltas].map((count) => Number(count.replaceAll(',', '')));
-  return { wallMs, cpuMs, objects: 2 * full! + delta! + 1 };
+  return await timedRun([join(root, 'bin', 'etcd-ops'), ...args, ...at], env);
 }

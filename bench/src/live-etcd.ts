@@ -1,42 +1,19 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { findBinary, freePorts, missingBinary, toolsDirectory } from '@etcd-ops/local-servers';
 
 const READY_TIMEOUT_MS = 120_000;
 const POLL_MS = 10;
 
-/** Returns the path of an official program of a release line, from `.tools/deb` or PATH. */
-export function findOfficial(root: string, name: string, line: string): string | undefined {
-  const debs = join(root, '.tools', 'deb');
-  const suites = entries(debs).map((suite) => join(debs, suite, 'usr', 'bin'));
-  return [...suites, ...(process.env['PATH'] ?? '').split(delimiter)]
-    .map((directory) => join(directory, name))
-    .find((path) => versionOf(name, path)?.startsWith(`${line}.`));
-}
-
 /** Returns the path of a program built for the tests, from `.tools/built` or PATH. */
-export function findBuilt(root: string, name: string): string | undefined {
-  const built = join(root, '.tools', 'built');
+export function findBuilt(name: string): string | undefined {
+  const built = join(toolsDirectory(), 'built');
   const folders = entries(built).map((folder) => join(built, folder, 'bin'));
   return [...folders, ...(process.env['PATH'] ?? '').split(delimiter)]
     .map((directory) => join(directory, name))
     .find((path) => existsSync(path));
-}
-
-function versionOf(name: string, path: string): string | undefined {
-  try {
-    const args = name === 'etcd' ? ['--version'] : ['version'];
-    const output = execFileSync(path, args, {
-      encoding: 'utf8',
-      env: { ...process.env, ETCDCTL_API: '3' },
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    return /(\d+\.\d+\.\d+)/.exec(output)?.[1];
-  } catch {
-    return undefined;
-  }
 }
 
 function entries(directory: string): string[] {
@@ -58,10 +35,10 @@ export class LiveEtcd implements AsyncDisposable {
     this.#process = process;
   }
 
-  static async start(root: string, dataDir: string, quotaBytes = 8 * 2 ** 30): Promise<LiveEtcd> {
-    const binary = findOfficial(root, 'etcd', '3.5');
-    if (binary === undefined) throw new Error('no etcd 3.5');
-    const [client, peer] = [await freePort(), await freePort()];
+  static async start(dataDir: string, quotaBytes = 8 * 2 ** 30): Promise<LiveEtcd> {
+    const binary = findBinary('etcd', '3.5');
+    if (binary === undefined) throw new Error(`There is ${missingBinary('etcd', '3.5')}`);
+    const [client, peer] = await freePorts(2);
     const endpoint = `http://127.0.0.1:${client}`;
     const args = [
       ...['--name', 'default', '--data-dir', dataDir, '--quota-backend-bytes', String(quotaBytes)],
@@ -108,12 +85,4 @@ export class LiveEtcd implements AsyncDisposable {
 async function isHealthy(endpoint: string): Promise<boolean> {
   const answer = await fetch(`${endpoint}/health`).catch(() => undefined);
   return answer?.ok === true && (await answer.text()).includes('true');
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }

@@ -2,7 +2,7 @@
  * Compares how `etcd-ops mirror` and `etcdctl make-mirror` follow a cluster: the CPU time of the process, the time from a put at the source
  * until the target has it, and what the writers at the source notice.
  *
- *     node bench/src/mirror-bench.ts [--rates 1000,2500,5000] [--seconds 15] [--rounds 3] > bench/results/mirror-<date>.txt
+ *     bin/bench mirror [--rates 1000,2500,5000] [--seconds 15] [--rounds 3]
  *
  * They take turns with the same load, each with an empty target. The daemon that backs the source up always runs, and is not counted.
  * The target and its mirror stand for another host: they get only the CPU time that the source and its client leave.

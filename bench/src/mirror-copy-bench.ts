@@ -1,7 +1,7 @@
 /**
  * The first copy of a mirror, beside a restore of the same backup and the boot of an etcd on it.
  *
- *     node bench/src/mirror-copy-bench.ts [--keys 1000000] [--value-bytes 200] [--rounds 3] [--clients] [--profile DIR]
+ *     bin/bench mirror-copy [--keys 1000000] [--value-bytes 200] [--rounds 3] [--clients] [--profile DIR]
  *
  * "plain transactions" is the time in which etcd takes the same keys from a client that has them in memory: no copy through the API can be
  * faster. `--clients` measures instead what other clients of both clusters notice of a copy.

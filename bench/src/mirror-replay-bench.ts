@@ -2,7 +2,7 @@
  * How fast `etcd-ops mirror` and `etcdctl make-mirror` follow when nothing else uses the processor: both apply the same single puts, made
  * before, to an empty target.
  *
- *     node bench/src/mirror-replay-bench.ts [--puts 100000] [--rounds 3] [--profile DIR]
+ *     bin/bench mirror-replay [--puts 100000] [--rounds 3] [--profile DIR]
  *
  * `--profile` writes CPU profiles of the mirror.
  */

@@ -1,13 +1,13 @@
 /**
  * Measures point-in-time reads, and undelete while other clients write. Each measurement covers a whole process:
  *
- *     node bench/src/moments-bench.ts [--runs 5] [--jobs reads,undelete] [--scratch DIR] [--keys 300000 --rows 900000 --value-bytes 1000]
+ *     bin/bench moments [--runs 5] [--jobs reads,undelete] [--keys 300000] [--rows 900000] [--value-bytes 1000]
+ *         [--delta-rows 125000] [--scratch DIR]
  *
  * The repository has a full snapshot with these keys and rows (1.24 GB by default), and deltas that change 100,000 keys. The baseline uses
- * no deltas: it restores only the full snapshot with etcdutl, starts an etcd and reads the key. Appends to
- * bench/results/moments-<date>.txt.
+ * no deltas: it restores only the full snapshot with etcdutl, starts an etcd and reads the key.
  */
-import { appendFile, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -25,6 +25,7 @@ const { values } = parseArgs({
     keys: { type: 'string', default: '300000' },
     rows: { type: 'string', default: '900000' },
     'value-bytes': { type: 'string', default: '1000' },
+    'delta-rows': { type: 'string', default: '125000' },
   },
 });
 const runs = Number(values.runs);
@@ -34,7 +35,7 @@ const SHAPE = {
   fullRows: Number(values.rows),
   valueBytes: Number(values['value-bytes']),
   deltas: 20,
-  deltaRows: 125_000,
+  deltaRows: Number(values['delta-rows']),
   deltaValueBytes: 200,
 };
 const KEY = '/registry/bench/000000007';
@@ -47,7 +48,6 @@ kill $!
 wait $! || true`;
 
 const date = new Date().toISOString().slice(0, 10);
-const out = join(import.meta.dirname, '..', 'results', `moments-${date}.txt`);
 const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-moments-'));
 const program = [join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops')];
 try {
@@ -73,7 +73,7 @@ async function measureReads(): Promise<void> {
     diff: { args: ['diff', full, String(revision), '-o', 'json', ...cached] },
     'diff --values': { args: ['diff', full, String(revision), '--values', '-o', 'json', ...cached] },
   };
-  await say(
+  console.log(
     `${date}: a full of ${(fullBytes / 1e9).toFixed(2)} GB, ${SHAPE.keys} keys, ${SHAPE.deltaRows} later revisions`,
   );
   const seen = new Map<string, TimedRun[]>();
@@ -86,15 +86,13 @@ async function measureReads(): Promise<void> {
       }
       seen.set(name, [...(seen.get(name) ?? []), await timedRun([...program, ...args])]);
     }
-    const peer = await runPeer(fullPath);
-    if (peer !== undefined) seen.set('etcdutl + etcd', [...(seen.get('etcdutl + etcd') ?? []), peer]);
+    seen.set('etcdutl + etcd', [...(seen.get('etcdutl + etcd') ?? []), await runPeer(fullPath)]);
   }
-  for (const [name, all] of seen) await say(`${name.padEnd(15)} | ${describe(all)}`);
+  for (const [name, all] of seen) console.log(`${name.padEnd(15)} | ${describe(all)}`);
 }
 
-async function runPeer(full: string): Promise<TimedRun | undefined> {
+async function runPeer(full: string): Promise<TimedRun> {
   const [etcd, etcdctl, etcdutl] = (['etcd', 'etcdctl', 'etcdutl'] as const).map((name) => findBinary(name, '3.5'));
-  if (etcd === undefined || etcdctl === undefined || etcdutl === undefined) return undefined;
   const [client, peer] = await freePorts(2);
   const directory = join(scratch, 'peer.etcd');
   try {
@@ -116,15 +114,15 @@ async function runPeer(full: string): Promise<TimedRun | undefined> {
 
 async function measureUndelete(): Promise<void> {
   const seen = await undeleteBesideWriters(program, { runs, scratch });
-  await say(`${date}: undelete of 10,000 keys | ${describe(seen)}`);
+  console.log(`${date}: undelete of 10,000 keys | ${describe(seen)}`);
   for (const { calm, plan, busy, wallMs } of seen) {
-    await say(`  ${(wallMs / 1_000).toFixed(2)} s; p99 of other writers: ${describeLatencies(calm, plan, busy)}`);
+    console.log(`  ${(wallMs / 1_000).toFixed(2)} s; p99 of other writers: ${describeLatencies(calm, plan, busy)}`);
   }
   // Combine the latencies of all runs. One run has only a few hundred, so its 99th percentile would reflect a single stall of the machine.
   const [calm = [], plan = [], busy = []] = (['calm', 'plan', 'busy'] as const).map((when) =>
     seen.flatMap((run) => run[when]),
   );
-  await say(
+  console.log(
     `  in all runs together: ${describeLatencies(calm, plan, busy)}, ${(p99(busy) / p99(calm)).toFixed(1)} times`,
   );
 }
@@ -138,9 +136,4 @@ function describe(all: readonly TimedRun[]): string {
   const of = (pick: (run: TimedRun) => number): number => median(all.map(pick));
   const [wall, cpu, memory] = [of(({ wallMs }) => wallMs), of(({ cpuMs }) => cpuMs), of(({ rssMb }) => rssMb)];
   return `${(wall / 1_000).toFixed(2)} s, CPU ${(cpu / 1_000).toFixed(2)} s, ${memory.toFixed(0)} MB; load ${loadavg()[0]!.toFixed(1)}`;
-}
-
-async function say(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await appendFile(out, `${line}\n`);
 }

@@ -1,3 +1,11 @@
+/**
+ * Measures the chart's operator on a real API server: the time from `kubectl apply` to the first full snapshot, and the cost of many
+ * backups.
+ *
+ *     bin/bench operator [--backups 1000] [--namespaces 100] [--seconds 10]
+ *
+ * Status updates are counted in four periods of `--seconds` each.
+ */
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -7,13 +15,12 @@ import { clusterSpecs, connectBus, inboxPrefix } from '@etcd-ops/bus';
 import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, resourcePath, secret } from '@etcd-ops/test';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 
-/**
- * Measures the chart's operator on a real API server: the time from `kubectl apply` to the first full snapshot, and the cost of many
- * backups.
- * `ETCD_OPS_TEST_PROGRAM=<bundle>/lib/main.js node bench/src/operator-bench.ts --backups 1000 --namespaces 100`
- */
 const { values } = parseArgs({
-  options: { backups: { type: 'string', default: '1000' }, namespaces: { type: 'string', default: '100' } },
+  options: {
+    backups: { type: 'string', default: '1000' },
+    namespaces: { type: 'string', default: '100' },
+    seconds: { type: 'string', default: '10' },
+  },
 });
 const [backups, namespaces] = [Number(values.backups), Number(values.namespaces)];
 const WAIT = { timeoutMs: 300_000, intervalMs: 100 };
@@ -93,7 +100,7 @@ let statusesPerSecondMax = 0;
 const written = (): number => changes.filter(({ type }) => type === 'MODIFIED').length;
 for (let period = 0; period < 4; period++) {
   const [before, sinceMs] = [written(), performance.now()];
-  await sleep(10_000);
+  await sleep(Number(values.seconds) * 1_000);
   statusesPerSecondMax = Math.max(statusesPerSecondMax, (1000 * (written() - before)) / (performance.now() - sinceMs));
 }
 console.log({ statusesPerSecondMax, operatorPeakMegabytes: peakMegabytes(pid) });

@@ -1,3 +1,10 @@
+/**
+ * Rolls back 10,000 keys of 1 kB, with the pin of the present, while another client writes at a steady rate:
+ *
+ *     bin/bench rollback [--runs 5]
+ *
+ * A third of the keys each is restored, reverted and deleted.
+ */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,10 +18,6 @@ import type { PutLoadOptions } from './put-load.ts';
 import { timedRun } from './timed-run.ts';
 import { latenciesOf, p99 } from './undelete-beside-writers.ts';
 
-/**
- * Rolls back 10,000 keys of 1 kB, with the pin of the present, while another client writes at a steady rate. A third of the keys each is
- * restored, reverted and deleted. `node bench/src/rollback-bench.ts --runs 5`
- */
 const KEYS = 10_000;
 const KEYS_A_WRITE = 100;
 const CALM_MS = 3_000;

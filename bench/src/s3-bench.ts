@@ -1,11 +1,11 @@
 /**
  * Measures a backup to S3, and the recovery from S3 until the first write, compared with standard tools that do the same:
  *
- *     node bench/src/s3-bench.ts [--gigabytes 2] [--runs 3] [--scratch DIR] > bench/results/s3-<date>.txt
+ *     bin/bench s3 [--gigabytes 2] [--runs 3] [--scratch DIR]
  *
  * The peer of the backup is `etcdctl snapshot save`, then `zstd -1` into `mc pipe`. The peer of the recovery is `mc cat` into `zstd -d`,
- * then `etcdutl snapshot restore`. Contestants take turns. A client writes during the backups, on the same disk. Needs Linux, GNU time,
- * zstd, etcd 3.5, mc and versitygw, and on the disk four times the size of the database.
+ * then `etcdutl snapshot restore`. Contestants take turns. A client writes during the backups, on the same disk.
+ * Needs disk space of four times the size of the database.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,9 +13,10 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { findBinary } from '@etcd-ops/local-servers';
 import { startVersitygw } from '@etcd-ops/test-kit';
 import { makeData, type Shape } from './engine-data.ts';
-import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
+import { findBuilt, LiveEtcd } from './live-etcd.ts';
 import type { PutLoadOptions } from './put-load.ts';
 import { cpuSecondsOf } from './scale/process-facts.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
@@ -53,9 +54,9 @@ const env = {
   AWS_SECRET_ACCESS_KEY: s3.secretAccessKey,
   MC_CONFIG_DIR: join(scratch, 'mc'),
   MC_HOST_s3: s3.endpoint.replace('://', `://${s3.accessKeyId}:${s3.secretAccessKey}@`),
-  MC: findBuilt(root, 'mc') ?? missing('mc'),
-  ETCDCTL: findOfficial(root, 'etcdctl', '3.5') ?? missing('etcdctl 3.5'),
-  ETCDUTL: findOfficial(root, 'etcdutl', '3.5') ?? missing('etcdutl 3.5'),
+  MC: findBuilt('mc') ?? missing('mc'),
+  ETCDCTL: findBinary('etcdctl', '3.5') ?? missing('etcdctl 3.5'),
+  ETCDUTL: findBinary('etcdutl', '3.5') ?? missing('etcdutl 3.5'),
   SAVED: saved,
   OBJECT: `s3/${BUCKET}/saved.zst`,
 };
@@ -111,7 +112,7 @@ async function measureRecoveries(): Promise<void> {
     for (const path of [saved, dataDir]) await rm(path, { recursive: true, force: true });
     await settle();
     const run = await timedRun(commands[contestant], env);
-    await using etcd = await LiveEtcd.start(root, dataDir, QUOTA_BYTES);
+    await using etcd = await LiveEtcd.start(dataDir, QUOTA_BYTES);
     const refusal = await etcd.put();
     if (refusal !== undefined) throw new Error(`The cluster restored by ${contestant} refuses writes: ${refusal}`);
     const startMs = performance.now() - etcd.spawnedAtMs;
@@ -157,7 +158,7 @@ async function startSource(): Promise<LiveEtcd> {
   await timedRun([program, 'restore', ...source, '--data-dir', dataDir, '--keep-history', 'all']);
   await rm(data.bucket, { recursive: true });
   console.log(`a database of ${(await stat(database)).size} B, with ${shape.keys} keys in ${fullRows} rows`);
-  return await LiveEtcd.start(root, dataDir, QUOTA_BYTES);
+  return await LiveEtcd.start(dataDir, QUOTA_BYTES);
 }
 
 async function race(job: string, measure: (contestant: Contestant) => Promise<TimedRun>): Promise<void> {
@@ -184,5 +185,5 @@ function seconds(ms: number): string {
 }
 
 function missing(name: string): never {
-  throw new Error(`There is no ${name}. ETCD_OPS_TEST_BUILD=1 bin/test --slow fetches it.`);
+  throw new Error(`There is no ${name}. bin/bench s3 fetches it.`);
 }

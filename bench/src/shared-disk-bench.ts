@@ -1,12 +1,12 @@
 /**
  * Measures the effect on etcd's clients while the daemon uses the same disk as the leader:
  *
- *     TMPDIR=/dev/shm unshare -m node bench/src/shared-disk-bench.ts [--megabytes 500,2000] [--rates 125,30]
- *       [--jobs full,proof] [--random-share 0.25] [--checkout DIR] [--followers DIR] > bench/results/shared-disk-<date>.txt
+ *     TMPDIR=/dev/shm bin/bench shared-disk [--megabytes 500,2000] [--rates 125,30]
+ *       [--jobs full,proof] [--random-share 0.25] [--followers DIR]
  *
  * A client begins 25 writes a second, whether or not the earlier ones have ended. `written` and `space` are multiples
- * of the database, and `written` leaves out what the client's writes cost an idle disk. `--checkout` measures another
- * version. Needs Linux, root, FUSE, etcd 3.5, MinIO, and in TMPDIR twelve times the size of the database.
+ * of the database, and `written` leaves out what the client's writes cost an idle disk.
+ * Needs root, FUSE, and free space in TMPDIR of twelve times the size of the database.
  * `--followers` moves the data of the other two members to an idle disk, which frees memory for the etcd of a large test restore.
  */
 import { rm } from 'node:fs/promises';
@@ -25,7 +25,6 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: Object.keys(JOBS).join() },
     'random-share': { type: 'string', default: '0.25' },
     followers: { type: 'string' },
-    checkout: { type: 'string', default: join(import.meta.dirname, '..', '..') },
   },
 });
 const WRITE_EVERY_MS = 40;
@@ -39,8 +38,8 @@ printRow(COLUMNS);
 for (const megabytes of values.megabytes.split(',').map(Number)) {
   await using stack = new AsyncDisposableStack();
   const randomShare = Number(values['random-share']);
-  const { checkout, followers } = values;
-  const site = await startSite(stack, { checkout, followers, databaseBytes: megabytes * 1e6, randomShare });
+  const { followers } = values;
+  const site = await startSite(stack, { followers, databaseBytes: megabytes * 1e6, randomShare });
   await site.write(1);
   await site.compact();
   await site.startDaemon();

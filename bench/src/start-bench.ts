@@ -1,13 +1,12 @@
 /**
  * Measures how long short commands take as whole processes, compared with starting Node.js alone:
  *
- *     node bench/src/start-bench.ts [--runs 15] [--scratch DIR] [--released DIR]
+ *     bin/bench start [--runs 15] [--scratch DIR]
  *
  * The repository has one full snapshot and two deltas, 53 kB in total. The commands labelled "on a host" have no flags. They find saved
- * settings, a daemon, and its etcd with 50 keys. `--released` names the checkout of an earlier release. The compared commands run
- * alternately. Appends to bench/results/start-<date>.txt.
+ * settings, a daemon, and its etcd with 50 keys. The compared commands run alternately.
  */
-import { appendFile, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -21,7 +20,6 @@ const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '15' },
     scratch: { type: 'string', default: tmpdir() },
-    released: { type: 'string' },
   },
 });
 const SHAPE = {
@@ -37,7 +35,6 @@ const SHAPE = {
 const ON_HOST = ' on a host';
 
 const date = new Date().toISOString().slice(0, 10);
-const out = join(import.meta.dirname, '..', 'results', `start-${date}.txt`);
 const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-start-'));
 // This and the flags below are as bin/etcd-ops sets them.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '..', '..', '.tools', 'compile-cache');
@@ -47,23 +44,20 @@ try {
   const repository = ['--bucket', bucket, '--cluster-name', cluster];
   const dataDir = join(scratch, 'restored');
   const commands: Record<string, string[]> = { 'Node.js alone': [process.execPath, '--eval', '0'] };
-  const programs = new Map([['', await bundledProgram()]]);
-  if (values.released !== undefined) programs.set(', released', await bundledProgram(values.released));
-  for (const [suffix, program] of programs) {
-    const reader = [process.execPath, '--min-semi-space-size=16', program];
-    commands[`version${suffix}`] = [process.execPath, program, 'version'];
-    commands[`list${suffix}`] = [...reader, 'list', ...repository];
-    commands[`get${suffix}`] = [
-      ...reader,
-      'get',
-      '/registry/bench/000000001',
-      '--cache-dir',
-      join(scratch, `cache${suffix}`),
-      ...repository,
-    ];
-    commands[`restore${suffix}`] = [...reader, 'restore', '--data-dir', dataDir, ...repository];
-    for (const name of ['list', 'status']) commands[`${name}${ON_HOST}${suffix}`] = [...reader, name];
-  }
+  const program = await bundledProgram();
+  const reader = [process.execPath, '--min-semi-space-size=16', program];
+  commands['version'] = [process.execPath, program, 'version'];
+  commands['list'] = [...reader, 'list', ...repository];
+  commands['get'] = [
+    ...reader,
+    'get',
+    '/registry/bench/000000001',
+    '--cache-dir',
+    join(scratch, 'cache'),
+    ...repository,
+  ];
+  commands['restore'] = [...reader, 'restore', '--data-dir', dataDir, ...repository];
+  for (const name of ['list', 'status']) commands[`${name}${ON_HOST}`] = [...reader, name];
   const seen = new Map<string, TimedRun[]>(Object.keys(commands).map((name) => [name, []]));
   // The first round fills the cache of compiled code and does not count.
   for (let run = -1; run < Number(values.runs); run++) {
@@ -73,19 +67,14 @@ try {
       if (run >= 0) seen.get(name)!.push(timed);
     }
   }
-  await say(`${date}: ${cpuKinds()[0]!.name}, node ${process.version}, load ${loadavg()[0]!.toFixed(1)}`);
+  console.log(`${date}: ${cpuKinds()[0]!.name}, node ${process.version}, load ${loadavg()[0]!.toFixed(1)}`);
   for (const [name, all] of seen) {
     const of = (pick: (run: TimedRun) => number): string => median(all.map(pick)).toFixed(0);
     const least = Math.min(...all.map(({ cpuMs }) => cpuMs)).toFixed(0);
-    await say(
+    console.log(
       `${name.padEnd(26)} | CPU ${of(({ cpuMs }) => cpuMs)} ms, at least ${least} ms | ${of(({ wallMs }) => wallMs)} ms | ${of(({ rssMb }) => rssMb)} MB`,
     );
   }
 } finally {
   await rm(scratch, { recursive: true, force: true });
-}
-
-async function say(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await appendFile(out, `${line}\n`);
 }

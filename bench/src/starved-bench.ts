@@ -1,12 +1,11 @@
 /**
  * Measures how a fleet catches up on too little CPU, after a cold start and after an outage of its store:
  *
- *     node bench/src/starved-bench.ts [--clusters 1000] [--cores 0.5] [--outage-seconds 60] [--idle-seconds 0] [--checkout DIR]
+ *     bin/bench starved [--clusters 1000] [--cores 0.5] [--outage-seconds 60] [--idle-seconds 0]
  *
  * One `up` process has a CPU quota, but NATS, the store and the simulated etcds do not. Each cluster changes before the start, and again
- * during the outage. The run fails if a log line or an alert blames etcd, or the store before its outage. Needs Linux and root.
+ * during the outage. The run fails if a log line or an alert blames etcd, or the store before its outage. Needs root.
  */
-import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { positionKey, positions } from '@etcd-ops/bus';
@@ -25,11 +24,11 @@ const { values } = parseArgs({
     'outage-seconds': { type: 'string', default: '60' },
     /** Afterwards the quota is lifted, and the idle fleet is measured for this long. Its longest period is 300 s. */
     'idle-seconds': { type: 'string', default: '0' },
-    checkout: { type: 'string' },
   },
 });
 const CATCH_UP_SECONDS_MAX = 900;
-const POLL_MS = 10_000;
+/** Each poll reads the position of every cluster from NATS, so a large fleet is polled less often. */
+const POLL_MS = Math.max(1_000, 10 * Number(values.clusters));
 const BLAMES_ETCD = /ETCD_(?:TIMEOUT|UNREACHABLE)|No etcd member|watch broke/;
 const BLAMES_STORE = /STORE_|store.* (?:not answer|not respond|not be reached|unreachable)/i;
 
@@ -43,7 +42,6 @@ await using stage = await ScaleStage.open({
   replicas: 1,
   counts: { up: 1 },
   nodeFlags: SERVICE_NODE_FLAGS,
-  checkout: values.checkout && resolve(values.checkout),
   webhook: alerts.url,
   signal,
 });

@@ -1,24 +1,22 @@
 /**
  * Measures the cost of a full snapshot from etcd to the store, for whole processes in one run:
  *
- *     node bench/src/store-bench.ts [--runs 5] [--shape 1gb] [--jobs disk,codecs,s3] [--endpoint URL] [--scratch DIR] [--out FILE]
- *         [--released DIR] [--also-without-sha]
+ *     bin/bench store [--runs 5] [--shape 1gb] [--jobs disk,codecs,s3] [--endpoint URL] [--scratch DIR] [--also-without-sha]
  *
  * `disk` compares the product, and its stream alone, with `etcdctl snapshot save`; `codecs` the product with compression; `s3` compares it
  * with saving and uploading one after the other. Contestants of a job take turns.
- * `--released` adds the checkout of an earlier release to `disk` and `s3`.
  * `--also-without-sha` repeats the jobs with the CPU's SHA instructions hidden. An etcd is started on generated data, unless `--endpoint` names one.
- * Needs GNU time, etcdctl 3.5 and, for `s3`, versitygw.
  */
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { findBinary } from '@etcd-ops/local-servers';
 import { findVersitygw, serviceEnvironment, SERVICE_NODE_FLAGS, startVersitygw } from '@etcd-ops/test-kit';
 import { bundledScript } from './bundle.ts';
 import { cpuKinds, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type ShapeName } from './engine-data.ts';
-import { findOfficial, LiveEtcd } from './live-etcd.ts';
+import { LiveEtcd } from './live-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 
 interface Contestant {
@@ -41,14 +39,11 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: 'disk,codecs,s3' },
     endpoint: { type: 'string' },
     scratch: { type: 'string', default: tmpdir() },
-    out: { type: 'string' },
-    released: { type: 'string' },
     'also-without-sha': { type: 'boolean', default: false },
   },
 });
 const BUCKET = 'bench';
 const root = join(import.meta.dirname, '..', '..');
-const lines: string[] = [];
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
 const streamScript = await bundledScript('engine-save.ts', join(scratch, 'bundle'));
 const [saved, packed, bucket] = [join(scratch, 'saved.db'), join(scratch, 'saved.zst'), join(scratch, 'bucket')];
@@ -57,22 +52,20 @@ process.env['NODE_COMPILE_CACHE'] ??= join(root, '.tools', 'compile-cache');
 try {
   const [cpu] = cpus();
   const date = new Date().toISOString().slice(0, 10);
-  say(`${date}: ${cpus().length} x ${cpu?.model}, ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`);
+  console.log(
+    `${date}: ${cpus().length} x ${cpu?.model}, ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`,
+  );
   await using etcd = values.endpoint === undefined ? await startEtcd() : undefined;
   const endpoint = etcd?.endpoint ?? values.endpoint!;
   const jobs = values.jobs.split(',');
   for (const kind of cpuKinds({ alsoWithoutSha: values['also-without-sha'] })) {
-    say(`\n${kind.name}\n`);
+    console.log(`\n${kind.name}\n`);
     if (jobs.includes('disk')) await runJob(diskJob(endpoint, kind));
     if (jobs.includes('codecs')) await runJob(codecsJob(endpoint, kind));
     if (jobs.includes('s3')) await runS3(endpoint, kind);
   }
 } finally {
   await rm(scratch, { recursive: true, force: true });
-  if (values.out !== undefined) {
-    await mkdir(dirname(values.out), { recursive: true });
-    await writeFile(values.out, `${lines.join('\n')}\n`);
-  }
 }
 
 async function startEtcd(): Promise<LiveEtcd> {
@@ -81,8 +74,8 @@ async function startEtcd(): Promise<LiveEtcd> {
   const from = ['--bucket', data.bucket, '--cluster-name', data.cluster];
   await timedRun([join(root, 'bin', 'etcd-ops'), 'restore', ...from, '--data-dir', dir]);
   await rm(data.bucket, { recursive: true });
-  say(`shape ${data.shape.name}: ${data.fullBytes} B`);
-  return await LiveEtcd.start(root, dir);
+  console.log(`shape ${data.shape.name}: ${data.fullBytes} B`);
+  return await LiveEtcd.start(dir);
 }
 
 function diskJob(endpoint: string, kind: CpuKind): Job {
@@ -95,7 +88,6 @@ function diskJob(endpoint: string, kind: CpuKind): Job {
         commands: [[process.execPath, ...SERVICE_NODE_FLAGS, streamScript, endpoint, saved]],
       },
       { name: 'snapshot --once', commands: [once(endpoint, ['--bucket', bucket])] },
-      ...releasedOnce(endpoint, ['--bucket', bucket]),
       { name: 'etcdctl snapshot save', commands: [save(endpoint)] },
     ],
   };
@@ -123,7 +115,6 @@ async function runS3(endpoint: string, kind: CpuKind): Promise<void> {
     },
     contestants: [
       { name: 'snapshot --once, zstd', commands: [once(endpoint, [...store, ...target, ...codec('zstd')])] },
-      ...releasedOnce(endpoint, [...store, ...target, ...codec('zstd')]),
       {
         name: 'save, zstd -1, SDK',
         commands: [
@@ -136,14 +127,9 @@ async function runS3(endpoint: string, kind: CpuKind): Promise<void> {
   });
 }
 
-function once(endpoint: string, options: readonly string[], checkout = root): string[] {
-  const command = [join(checkout, 'bin', 'etcd-ops'), 'snapshot', '--once', '--endpoints', endpoint];
+function once(endpoint: string, options: readonly string[]): string[] {
+  const command = [join(root, 'bin', 'etcd-ops'), 'snapshot', '--once', '--endpoints', endpoint];
   return [...command, '--cluster-name', BUCKET, ...options];
-}
-
-function releasedOnce(endpoint: string, options: readonly string[]): Contestant[] {
-  const { released } = values;
-  return released === undefined ? [] : [{ name: 'released', commands: [once(endpoint, options, released)] }];
 }
 
 function codec(name: string): string[] {
@@ -151,7 +137,7 @@ function codec(name: string): string[] {
 }
 
 function save(endpoint: string): string[] {
-  const etcdctl = findOfficial(root, 'etcdctl', '3.5');
+  const etcdctl = findBinary('etcdctl', '3.5');
   if (etcdctl === undefined) throw new Error('no etcdctl 3.5');
   return [etcdctl, '--endpoints', endpoint, 'snapshot', 'save', saved];
 }
@@ -173,7 +159,7 @@ async function runJob(job: Job): Promise<void> {
       // The first round warms the page cache and the compile cache.
       if (round > 0) runs[index]!.push(run);
       const each = steps.length === 1 ? '' : ` (${steps.map(({ wallMs }) => wallMs.toFixed(0)).join(' + ')})`;
-      say(
+      console.log(
         [job.name, contestant.name, round === 0 ? 'warm-up' : `run ${round}`].join(' | ') +
           ` | ${run.wallMs.toFixed(0)} ms${each}, CPU ${run.cpuMs.toFixed(0)} ms, ${run.rssMb.toFixed(0)} MB, load ${loadavg()[0]?.toFixed(1)}`,
       );
@@ -181,14 +167,16 @@ async function runJob(job: Job): Promise<void> {
   }
   const middle = (index: number, fact: 'wallMs' | 'cpuMs'): number => median(runs[index]!.map((run) => run[fact]));
   const last = job.contestants.length - 1;
-  say(`\n${job.name} | wall ms | CPU ms | RSS MB | wall ratio | CPU ratio`);
+  console.log(`\n${job.name} | wall ms | CPU ms | RSS MB | wall ratio | CPU ratio`);
   for (const [index, { name }] of job.contestants.entries()) {
     const [wall, cpu] = [middle(index, 'wallMs'), middle(index, 'cpuMs')];
     const rss = Math.max(...runs[index]!.map(({ rssMb }) => rssMb));
     const ratios = [wall / middle(last, 'wallMs'), cpu / middle(last, 'cpuMs')];
-    say([name, wall.toFixed(0), cpu.toFixed(0), rss.toFixed(0), ...ratios.map((one) => one.toFixed(2))].join(' | '));
+    console.log(
+      [name, wall.toFixed(0), cpu.toFixed(0), rss.toFixed(0), ...ratios.map((one) => one.toFixed(2))].join(' | '),
+    );
   }
-  say('');
+  console.log('');
 }
 
 /** Adds up processes that run one after the other. */
@@ -199,9 +187,4 @@ function sumOf(steps: readonly TimedRun[]): TimedRun {
     rssMb: Math.max(sum.rssMb, step.rssMb),
     stdout: '',
   }));
-}
-
-function say(line: string): void {
-  lines.push(line);
-  console.log(line);
 }

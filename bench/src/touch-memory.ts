@@ -4,6 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** Linux reports memory to the host two seconds after it became free (mm/page_reporting.c, PAGE_REPORTING_DELAY). */
 const REPORTED_AFTER_MS = 2_300;
+/** A run that needs less memory than this is too short for the wait to be worthwhile. */
+const BYTES_MIN = 32 * 1024 * 1024;
 const CHUNK = Buffer.alloc(64 * 1024, 1);
 
 /**
@@ -12,6 +14,7 @@ const CHUNK = Buffer.alloc(64 * 1024, 1);
  * then allocates and frees as much as the next run needs.
  */
 export async function touchMemory(bytes: number, directory: string): Promise<void> {
+  if (bytes < BYTES_MIN) return;
   await delay(REPORTED_AFTER_MS);
   const path = join(directory, 'touched');
   {

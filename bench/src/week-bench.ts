@@ -1,18 +1,18 @@
 /**
  * Measures what a week of 3 GB of changes a day takes in the store, with the settings of a new Debian package:
  *
- *     node bench/src/week-bench.ts [--changing-bytes 48] [--scratch DIR] [--keep]
+ *     bin/bench week [--objects 20000] [--changing-bytes 48] [--scratch DIR] [--keep]
  *
- * The load is 20,000 objects of 3 kB, of which `--changing-bytes` differ from write to write. Sizes come from a real etcd and daemon, which
+ * The load rewrites objects of 3 kB, of which `--changing-bytes` differ from write to write. Sizes come from a real etcd and daemon, which
  * run until the first chain has ended. Time is then simulated. The peers are `snapshot` without flags, and a week of hourly
- * `etcdctl snapshot save` with gzip. Needs GNU time, gzip, etcd 3.5 and nats-server.
+ * `etcdctl snapshot save` with gzip.
  */
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, parseEnv } from 'node:util';
-import { measureSizes } from './week/measure-sizes.ts';
+import { measureSizes, USUAL_OBJECTS } from './week/measure-sizes.ts';
 import { DAY_MS, HOUR_MS, simulate, type Size, type Stored } from './week/simulate-week.ts';
 import { RECOMMENDED } from '@etcd-ops/texts/parse';
 
@@ -23,6 +23,7 @@ const SHARE_OF_PLAIN_MAX = 0.02;
 
 const { values } = parseArgs({
   options: {
+    objects: { type: 'string', default: String(USUAL_OBJECTS) },
     'changing-bytes': { type: 'string', default: '48' },
     scratch: { type: 'string', default: tmpdir() },
     keep: { type: 'boolean', default: false },
@@ -34,7 +35,13 @@ const windowDays = RECOMMENDED.pointInTimeWindowDays;
 assert(settings['ETCD_OPS_PRESET'] === 'recommended', 'the simulation knows only the settings of the preset');
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
 try {
-  const sizes = await measureSizes({ root, scratch, settings, changingBytes: Number(values['changing-bytes']) });
+  const sizes = await measureSizes({
+    root,
+    scratch,
+    settings,
+    objects: Number(values.objects),
+    changingBytes: Number(values['changing-bytes']),
+  });
   const { full, interim = full, changes, gzipBytes } = sizes;
   console.log(`full ${describeSize(full)}, interim full ${sizes.interim ? describeSize(interim) : 'none'}`);
   console.log(`changes ${describeSize(changes)}, etcdctl snapshot save with gzip ${megabytes(gzipBytes)}`);

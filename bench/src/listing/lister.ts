@@ -75,7 +75,8 @@ async function plan(spec: StoreSpec): Promise<{ objects: number; wallMs: number;
   const { keep, remove } = planRetention(found, policy, { nowMs: Date.UTC(2026, 0, 14), orphanGraceMs: 3_600_000 });
   const wallMs = performance.now() - start;
   const cpuMs = cpuMsSince(from);
-  const objects = [...keep, ...remove].reduce((sum, { keys }) => sum + keys.length, 0);
+  // The plan does not list the record of each timeline.
+  const objects = [...keep, ...remove].reduce((sum, { keys }) => sum + keys.length, found.timelines.length);
   return { objects, wallMs, cpuMs };
 }
 

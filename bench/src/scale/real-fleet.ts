@@ -31,7 +31,6 @@ export interface RealFleetOptions {
   snapshots?: ClusterSpecInput['snapshots'];
   /** Flags of Node.js beside those of `bin/etcd-ops`. */
   nodeFlags?: readonly string[];
-  checkout?: string | undefined;
   signal: AbortSignal;
 }
 
@@ -53,7 +52,7 @@ export interface RealFleet extends AsyncDisposable {
 
 /** Starts real etcds, NATS and separate services, which write zstd backups to a folder. Resolves when each cluster has a full snapshot. */
 export async function startRealFleet(options: RealFleetOptions): Promise<RealFleet> {
-  const { counts, checkout, signal, fsync = false } = options;
+  const { counts, signal, fsync = false } = options;
   await using stack = new AsyncDisposableStack();
   const dir = stack.use(tempDir('etcd-ops-scale-'));
   const [bucket, restoreRoot] = [dir.file('store'), dir.file('restored')];
@@ -68,7 +67,7 @@ export async function startRealFleet(options: RealFleetOptions): Promise<RealFle
   const nodeFlags = [...SERVICE_NODE_FLAGS, ...(options.nodeFlags ?? [])];
   const env = { restorer: { ETCD_OPS_RESTORE_ROOTS: restoreRoot } };
   const services = stack.use(
-    await ServiceGroup.start({ natsUrls: nats.urls, dir: dir.path, nodeFlags, counts, env, checkout, signal }),
+    await ServiceGroup.start({ natsUrls: nats.urls, dir: dir.path, nodeFlags, counts, env, signal }),
   );
   const clusters: RealCluster[] = [];
   for (let index = 0; index < options.clusters; index++) {

@@ -29,8 +29,6 @@ interface StartOptions {
   /** For `up`: a file that names one of the clusters. */
   fleetFile?: string;
   env?: Partial<Record<ServiceName, Record<string, string>>>;
-  /** Default: this one. */
-  checkout?: string | undefined;
   signal: AbortSignal;
 }
 
@@ -61,7 +59,7 @@ export class ServiceGroup implements AsyncDisposable {
   }
 
   static async start(options: StartOptions): Promise<ServiceGroup> {
-    const group = new ServiceGroup(await bundledProgram(options.checkout), options);
+    const group = new ServiceGroup(await bundledProgram(), options);
     try {
       await group.#spawnAll();
       await group.#allReady();

@@ -23,8 +23,6 @@ export interface ScaleOptions {
   replicas: number;
   counts: ServiceCounts;
   nodeFlags: readonly string[];
-  /** Whose services run; default: this one. */
-  checkout?: string | undefined;
   /** For `up`: the URL that gets its notifications. */
   webhook?: string;
   signal: AbortSignal;
@@ -96,7 +94,6 @@ export class ScaleStage implements AsyncDisposable {
         nodeFlags: options.nodeFlags,
         counts: options.counts,
         fleetFile,
-        checkout: options.checkout,
         signal: options.signal,
       }),
     );

@@ -27,8 +27,6 @@ const KEYS_PER_TRANSACTION = 100;
 const WAITING = { timeoutMs: 3_600_000, pollMs: 200 };
 
 export interface SiteOptions {
-  /** The checkout whose program is measured. */
-  checkout: string;
   /** Where the other two members keep their data; default: the temporary folder. */
   followers: string | undefined;
   databaseBytes: number;
@@ -40,7 +38,7 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 
 /** Starts three members and a bucket. The first member and the daemon share the slow disk. */
 export async function startSite(stack: AsyncDisposableStack, options: SiteOptions) {
-  const { checkout, databaseBytes, randomShare } = options;
+  const { databaseBytes, randomShare } = options;
   const scratch = tempDir('etcd-ops-bench-');
   stack.defer(() => scratch.remove());
   const disk = stack.use(await mountSlowDisk(scratch.path, 6 * databaseBytes + 1e9));
@@ -57,7 +55,10 @@ export async function startSite(stack: AsyncDisposableStack, options: SiteOption
   const key = await Identities.generate();
   await writeFile(scratch.file('key'), key.keyFileText(), { mode: 0o600 });
 
-  const [program, stateDir] = [join(checkout, 'bin', 'etcd-ops'), join(disk.path, 'state')];
+  const [program, stateDir] = [
+    join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops'),
+    join(disk.path, 'state'),
+  ];
   const env = {
     ...process.env,
     TMPDIR: disk.path,

@@ -5,7 +5,7 @@ import { runMirrorStorm } from './mirror-storm.ts';
 import { chaosSeed } from './world/chaos-env.ts';
 import { LIGHT_LOAD } from './world/storm-load.ts';
 
-/** The long form is `node test/src/chaos/mirror-storm-main.ts`. */
+/** The long form is `bin/bench mirror-storm`. */
 const seed = chaosSeed(21);
 
 test(`a mirror is equal after every fault between both sides (ETCD_OPS_TEST_SEED=${seed})`, async (context) => {

@@ -1,13 +1,13 @@
-import { parseArgs } from 'node:util';
-import { etcdOpsMirror, etcdOpsMirrorFromCluster, makeMirror } from '../mirror/followers.ts';
-import { runMirrorStorm } from './mirror-storm.ts';
-import { chaosSeed } from './world/chaos-env.ts';
-
 /**
- * The long form, and `etcdctl make-mirror` under the same faults. Needs `ETCD_OPS_TOOLS_DIR`:
+ * Compares the target of a mirror with its source after a load with injected faults. This is the long form of `mirror.chaos.test.ts`:
  *
- *     node test/src/chaos/mirror-storm-main.ts --rounds 20 --seed 7 [--follower from-cluster|make-mirror]
+ *     bin/bench mirror-storm [--rounds 10] [--seed 7] [--follower etcd-ops|from-cluster|make-mirror]
+ *
+ * The run fails if the target of an etcd-ops mirror is wrong. The errors of `etcdctl make-mirror` are only counted.
  */
+import { parseArgs } from 'node:util';
+import { chaosSeed, etcdOpsMirror, etcdOpsMirrorFromCluster, makeMirror, runMirrorStorm } from '@etcd-ops/test';
+
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '10' },
@@ -31,3 +31,7 @@ const report = await runMirrorStorm({
   settleMsMax: follower === makeMirror ? 20_000 : 120_000,
 });
 process.stdout.write(`${values.follower}, seed ${seed}, ${values.rounds} rounds: ${JSON.stringify(report)}\n`);
+const { missing, extra, values: wrongValues, leases, lost, outOfOrder, torn } = report;
+// A mirror that watches the cluster cannot replay the revisions that a compaction has removed, so only its final state must be equal.
+const historyErrors = follower === etcdOpsMirror ? lost + outOfOrder + torn : 0;
+if (follower !== makeMirror && missing + extra + wrongValues + leases + historyErrors > 0) process.exitCode = 1;

@@ -1,18 +1,19 @@
 /**
  * Measures a fleet of many clusters on one machine: start, steady state, traffic, and the loss of one watcher of three.
  *
- *     node bench/src/scale.ts [--clusters 1000] [--real 3] [--minutes 2] [--traffic-seconds 45] [--replicas 3] [--together 3] [--watchers 3] [--uploaders 1]
+ *     bin/bench scale [--clusters 1000] [--real 3] [--minutes 2] [--traffic-seconds 45] [--replicas 3]
+ *         [--together 3] [--watchers 3] [--uploaders 1]
  *
  * Runs three `up` with all services in each, as docs/SCALING.md advises for one machine; with `--together 0`, each service is a separate
  * process, as in docker-compose.yml. All are scraped every 15 s. NATS keeps its store in files, and the object store is an S3 server that
- * counts requests. One process simulates most clusters, and a few are real etcds. Needs Linux. Appends to bench/results/scale-<date>.txt.
+ * counts requests. One process simulates most clusters, and a few are real etcds. The run fails if a change is not captured, or if a
+ * service does not exit cleanly.
  */
-import { appendFile, mkdir } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
+import { interruption } from './scale/conditions.ts';
 import { describeWindow, measureFor, sample } from './scale/measure.ts';
 import { sum, until } from './scale/process-facts.ts';
 import { RealWrites } from './scale/real-writes.ts';
@@ -49,69 +50,57 @@ const SPREAD_SHARE = 1.5;
 const SPREAD_MS_MAX = 60_000;
 const CAPTURED_MS_MAX = 30_000;
 
-const stop = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => stop.abort(new Error(`ended by ${signal}`)));
-}
-const date = new Date().toISOString().slice(0, 10);
-const out = join(import.meta.dirname, '..', 'results', `scale-${date}.txt`);
-await mkdir(join(out, '..'), { recursive: true });
-try {
-  await run();
-} catch (error) {
-  await say(`FAILED: ${error instanceof Error ? error.message : String(error)}`);
-  process.exitCode = 1;
-}
+await run(interruption());
 
-async function run(): Promise<void> {
-  const { signal } = stop;
+async function run(signal: AbortSignal): Promise<void> {
   const nodeFlags = values['node-flags'].split(' ').filter((flag) => flag !== '');
   const [clusters, real, replicas] = [Number(values.clusters), Number(values.real), Number(values.replicas)];
   const counts = serviceCounts();
   await using stage = await ScaleStage.open({ clusters, real, replicas, counts, nodeFlags, signal });
   const { services, standIn, s3, nats } = stage;
-  await say(
+  console.log(
     `${new Date().toISOString()}: ${clusters} clusters of the stand-in, ${real} real ones; NATS ${nats.version} x ${replicas}; ` +
       `${cpus().length} cores, node ${process.version} ${nodeFlags.join(' ')}, load average ${loadavg()[0]!.toFixed(1)}`,
   );
   await delay(3_000, undefined, { signal });
   const empty = services.readings();
-  await say(
+  console.log(
     `without clusters: rss ${sum(empty.map(({ rssMb }) => rssMb)).toFixed(0)} MB, pss ${sum(empty.map(({ pssMb }) => pssMb)).toFixed(0)} MB`,
   );
   await start(stage);
   await becomeCalm(stage);
   const seconds = Number(values.minutes) * 60;
   if (seconds > 0) {
-    await say(`idle, ${seconds} s, load average ${loadavg()[0]!.toFixed(1)}:`);
-    await sayAll(describeWindow(await measureFor(stage, seconds), stage.clusters));
+    console.log(`idle, ${seconds} s, load average ${loadavg()[0]!.toFixed(1)}:`);
+    console.log(describeWindow(await measureFor(stage, seconds), stage.clusters).join('\n'));
   }
   await loseOneInTheCalm(stage);
   const trafficSeconds = Number(values['traffic-seconds']);
   if (trafficSeconds > 0) {
     await standIn.ask({ writesPerSecond: clusters });
-    await delay(SETTLE_MS, undefined, { signal });
-    await say(`one write a second to each cluster of the stand-in, ${trafficSeconds} s:`);
-    await sayAll(describeWindow(await measureFor(stage, trafficSeconds), stage.clusters));
+    await delay(Math.min(SETTLE_MS, trafficSeconds * 1_000), undefined, { signal });
+    console.log(`one write a second to each cluster of the stand-in, ${trafficSeconds} s:`);
+    console.log(describeWindow(await measureFor(stage, trafficSeconds), stage.clusters).join('\n'));
   }
   await standIn.ask({ writesPerSecond: clusters });
   const { clusters: orphans, capturedMs, lost, window, revisions } = await loseOneWatcher(stage);
   const at = (share: number): string =>
     ((capturedMs[Math.min(capturedMs.length - 1, Math.floor(capturedMs.length * share))] ?? NaN) / 1_000).toFixed(1);
-  await say(
+  console.log(
     `one watcher killed, it captured ${orphans} clusters: captured again after p50 ${at(0.5)} s, p99 ${at(0.99)} s, ` +
       `the last after ${at(1)} s; never: ${lost.length === 0 ? 'none' : lost.join(', ')}`,
   );
-  await sayAll(describeWindow(window, stage.clusters));
+  console.log(describeWindow(window, stage.clusters).join('\n'));
   const missing = await notCaptured(stage, revisions, CAPTURED_MS_MAX);
-  await say(
+  console.log(
     `clusters whose last revision was not captured ${CAPTURED_MS_MAX / 1_000} s after the last write: ${missing.length === 0 ? 'none' : missing.join(', ')}`,
   );
   const unhappy = await services.stop();
-  await say(`ended by SIGTERM: ${unhappy.length === 0 ? 'all well' : unhappy.join(', ')}`);
+  console.log(`ended by SIGTERM: ${unhappy.length === 0 ? 'all well' : unhappy.join(', ')}`);
   const { refused } = await s3.ask({});
-  await say(`store requests refused: ${JSON.stringify(refused)}`);
-  for (const [said, times] of await services.complaints()) await say(`${times} times: ${said}`);
+  console.log(`store requests refused: ${JSON.stringify(refused)}`);
+  for (const [said, times] of await services.complaints()) console.log(`${times} times: ${said}`);
+  if ([...lost, ...missing, ...unhappy].length > 0) process.exitCode = 1;
 }
 
 function serviceCounts(): ServiceCounts {
@@ -126,7 +115,7 @@ async function loseOneInTheCalm(stage: ScaleStage): Promise<void> {
   const { services, signal } = stage;
   const { pid, clusters, halfMs, nearlyAllMs, allMs } = await killOneInTheCalm(stage);
   const at = (ms: number | undefined): string => (ms === undefined ? 'not in time' : `${(ms / 1_000).toFixed(1)} s`);
-  await say(
+  console.log(
     `one watcher killed in the calm, it watched ${clusters} stand-ins: half are watched again after ${at(halfMs)}, ` +
       `99 of 100 after ${at(nearlyAllMs)}, all after ${at(allMs)}`,
   );
@@ -151,22 +140,24 @@ async function start(stage: ScaleStage): Promise<void> {
   const begun = performance.now();
   const since = (): string => `${((performance.now() - begun) / 1_000).toFixed(1)} s`;
   await stage.register();
-  await say(`registered after ${since()}`);
+  console.log(`registered after ${since()}`);
   const standIns = clusters - stage.etcds.length;
   await until(async () => (await standIn.ask({})).watched >= standIns, {
     timeoutMs: START_MS_MAX,
     message: () => 'not all clusters are watched',
     signal,
   });
-  await say(`all are watched after ${since()}`);
+  console.log(`all are watched after ${since()}`);
   let found = 0;
   const haveAll = async (): Promise<boolean> => (found = (await s3.ask({ suffix: '.db.json' })).found) >= clusters;
   // Ignore a timeout. On a slow or busy machine, the measurement continues with the full snapshots that exist so far.
   await until(haveAll, { timeoutMs: FULLS_MS_MAX, message: () => 'no', signal }).catch(() => signal.throwIfAborted());
-  await say(`${found} of ${clusters} have their first full after ${since()}`);
+  console.log(`${found} of ${clusters} have their first full after ${since()}`);
   const after = await sample(stage);
-  await say('since the registration:');
-  await sayAll(describeWindow({ from: before, to: after, seconds: (performance.now() - begun) / 1_000 }, clusters));
+  console.log('since the registration:');
+  console.log(
+    describeWindow({ from: before, to: after, seconds: (performance.now() - begun) / 1_000 }, clusters).join('\n'),
+  );
 }
 
 /** Waits for the first garbage collections, and the other one-time work that follows the first full snapshot, to finish. */
@@ -179,14 +170,5 @@ async function becomeCalm({ s3, clusters, signal }: ScaleStage): Promise<void> {
     calm = now - before <= clusters / 100 ? calm + 1 : 0;
     before = now;
   }
-  await say(`the store is left alone ${((performance.now() - begun) / 1_000).toFixed(0)} s later`);
-}
-
-async function sayAll(lines: readonly string[]): Promise<void> {
-  for (const line of lines) await say(line);
-}
-
-async function say(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await appendFile(out, `${line}\n`);
+  console.log(`the store is left alone ${((performance.now() - begun) / 1_000).toFixed(0)} s later`);
 }

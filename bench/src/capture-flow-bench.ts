@@ -1,13 +1,20 @@
 /**
  * Measures the memory of watcher and uploader during bursts and outages, each in a separate process:
  *
- *     node bench/src/capture-flow.ts [short]
+ *     bin/bench capture-flow [--short] [--share 1]
+ *
+ * `--short` writes only a tenth of the largest values. `--share` multiplies the number of writes in each burst.
  */
 import { streamFacts } from '@etcd-ops/bus';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { CLUSTER, CaptureStage, load, type ServiceProcess } from './capture-stage.ts';
 
-const short = process.argv[2] === 'short';
+const { values } = parseArgs({
+  options: { short: { type: 'boolean', default: false }, share: { type: 'string', default: '1' } },
+});
+const scaled = (count: number): number => Math.ceil(count * Number(values.share));
+const COUNTS = { small: scaled(20_000), medium: scaled(1_000), large: scaled(values.short ? 100 : 1_000) };
 
 async function report(
   what: string,
@@ -41,19 +48,18 @@ async function main(): Promise<void> {
   await report('at rest', watcher, uploader, stage);
   const cutting = setInterval(() => void stage.cut(), 1_000);
   for (let round = 0; round < 2; round++) {
-    const burst = await load(endpoints, { count: 20_000, valueBytes: 5_000, writers: 128 });
-    await report(`20,000 x 5 KB in ${burst.seconds.toFixed(1)} s`, watcher, uploader, stage);
-    await drained(20_000);
+    const burst = await load(endpoints, { count: COUNTS.small, valueBytes: 5_000, writers: 128 });
+    await report(`${COUNTS.small} x 5 KB in ${burst.seconds.toFixed(1)} s`, watcher, uploader, stage);
+    await drained(COUNTS.small);
     await load(endpoints, { count: 3, opsPerTxn: 10_000, valueBytes: 100, writers: 1 });
     await drained(3);
     await report('3 revisions of 10,000 operations', watcher, uploader, stage);
-    const many = await load(endpoints, { count: 1_000, valueBytes: 100_000, writers: 64 });
-    await report(`1,000 x 100 KB in ${many.seconds.toFixed(1)} s`, watcher, uploader, stage);
-    await drained(1_000);
-    const count = short ? 100 : 1_000;
-    const big = await load(endpoints, { count, valueBytes: 1_400_000, writers: 16 });
-    await report(`${count} x 1.4 MB in ${big.seconds.toFixed(1)} s`, watcher, uploader, stage);
-    await drained(count);
+    const many = await load(endpoints, { count: COUNTS.medium, valueBytes: 100_000, writers: 64 });
+    await report(`${COUNTS.medium} x 100 KB in ${many.seconds.toFixed(1)} s`, watcher, uploader, stage);
+    await drained(COUNTS.medium);
+    const big = await load(endpoints, { count: COUNTS.large, valueBytes: 1_400_000, writers: 16 });
+    await report(`${COUNTS.large} x 1.4 MB in ${big.seconds.toFixed(1)} s`, watcher, uploader, stage);
+    await drained(COUNTS.large);
     await sleep(2_000);
     await report('drained', watcher, uploader, stage);
   }

@@ -1,23 +1,21 @@
 /**
- * Measures how much learning leases slows down another client of the same etcd, on each etcd version found:
+ * Measures how much learning leases slows down another client of the same etcd, on each of the given etcd versions:
  *
- *     node bench/src/leases.ts [--leases 100000] [--puts 500] [--rounds 10] [--versions 3.4,3.5] [--whole]
+ *     bin/bench leases [--leases 100000] [--puts 500] [--rounds 10] [--versions 3.4,3.5] [--whole]
  *
  * A second thread puts at a steady rate. Slices of 3 s with a pause between them take turns, so that other load affects all of them
  * alike: no other work; a listing of all leases; 64 queries at a time without a rate limit, as a simple client would send them; the
- * watcher's LeaseTracker with its default settings. With --whole the tracker then learns all of them. Appends to bench/results/leases-<date>.txt.
+ * watcher's LeaseTracker with its default settings. With --whole the tracker then learns all of them.
  */
 import { once } from 'node:events';
-import { appendFile, mkdir } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { EtcdMember, openEtcd3 } from '@etcd-ops/etcd-client';
-import { findBinaries, startEtcd } from '@etcd-ops/local-servers';
+import { startEtcd } from '@etcd-ops/local-servers';
 import { LeaseTracker, watcherSettings } from '@etcd-ops/watcher';
 import type { PutLoadOptions } from './put-load.ts';
 
@@ -42,20 +40,14 @@ const ASKERS = 64;
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 const date = new Date().toISOString().slice(0, 10);
-const out = join(import.meta.dirname, '..', 'results', `leases-${date}.txt`);
-await mkdir(join(out, '..'), { recursive: true });
-await say(
+console.log(
   `${date}: ${leaseCount} leases, ${putsPerSecond} puts/s by another client; ${cpus().length} cores, node ${process.version}`,
 );
-const wanted = values.versions.split(',');
-for (const { version } of findBinaries('etcd').filter((one) =>
-  wanted.some((prefix) => one.version.startsWith(prefix)),
-)) {
-  await measureVersion(version);
-}
+for (const version of values.versions.split(',')) await measureVersion(version);
 
-async function measureVersion(version: string): Promise<void> {
-  await using etcd = await startEtcd({ version });
+async function measureVersion(line: string): Promise<void> {
+  await using etcd = await startEtcd({ version: line });
+  const { version } = etcd;
   using member = new EtcdMember(etcd.endpoint, { endpoints: etcd.endpoints });
   const ids = await grantLeases(etcd.endpoint);
   const data: PutLoadOptions = { endpoint: etcd.endpoint, putsPerSecond };
@@ -90,9 +82,9 @@ async function measureVersion(version: string): Promise<void> {
   }
   for (const [name, { latencies, asked: questions }] of seen) {
     const rate = Math.round((questions * 1_000) / (Number(values.rounds) * SLICE_MS));
-    await say(`etcd ${version} | ${name.padEnd(26)} | ${putsOf(latencies)} | ${rate} questions/s`);
+    console.log(`etcd ${version} | ${name.padEnd(26)} | ${putsOf(latencies)} | ${rate} questions/s`);
   }
-  await say(`etcd ${version} | the slowest listing took ${listedMs.toFixed(0)} ms`);
+  console.log(`etcd ${version} | the slowest listing took ${listedMs.toFixed(0)} ms`);
   if (values.whole) await measureWhole(version, { member, ids, load });
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
   load.postMessage('end');
@@ -109,7 +101,7 @@ async function measureWhole(
   const learned = await learn(member, ids);
   const seconds = (performance.now() - begin) / 1_000;
   const rest = `${Math.round(learned / seconds)}/s, load average ${loadavg()[0]!.toFixed(1)}`;
-  await say(
+  console.log(
     `etcd ${version} | all ${learned} learned in ${seconds.toFixed(0)} s | ${putsOf(await latenciesOf(load))} | ${rest}`,
   );
 }
@@ -177,7 +169,7 @@ async function learn(member: EtcdMember, ids: readonly bigint[], durationMs = In
   if (durationMs === Infinity) {
     collectGarbage();
     const heapMib = (process.memoryUsage().heapUsed - heapBefore) / 2 ** 20;
-    await say(`heap of a tracker that knows ${learned} leases: ${heapMib.toFixed(1)} MiB`);
+    console.log(`heap of a tracker that knows ${learned} leases: ${heapMib.toFixed(1)} MiB`);
   }
   tracker.stop();
   return learned;
@@ -195,9 +187,4 @@ function putsOf(latencies: readonly number[]): string {
   const at = (share: number): string =>
     (sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? NaN).toFixed(1);
   return `${sorted.length} puts: p50 ${at(0.5)} p90 ${at(0.9)} p99 ${at(0.99)} max ${at(1)} ms`;
-}
-
-async function say(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await appendFile(out, `${line}\n`);
 }
