@@ -42,6 +42,7 @@ jobs:
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly packages
+          - bin/nightly benchmarks
           - bin/nightly fuzz
           - tools/mutate/mutate.sh retention restorable losses budgeting
           - tools/mutate/mutate.sh operator mirror selection
@@ -74,11 +75,14 @@ jobs:
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
-        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'no-power') || endsWith(matrix.command, 'packages'))
+        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'no-power') || endsWith(matrix.command, 'packages') || endsWith(matrix.command, 'benchmarks'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - name: Make the nodes of further loop devices, which do not appear in a container
-        if: contains(matrix.command, 'pairs') || endsWith(matrix.command, 'triples')
+        if: contains(matrix.command, 'pairs') || endsWith(matrix.command, 'triples') || endsWith(matrix.command, 'benchmarks')
         run: for n in $(seq 0 63); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
+      - name: Install the programs that only the benchmarks need
+        if: endsWith(matrix.command, 'benchmarks')
+        run: apt-get install --yes --no-install-recommends awscli time
       - run: ${{ matrix.command }}
       - name: Keep the logs of failed tests
         if: failure() || cancelled()
