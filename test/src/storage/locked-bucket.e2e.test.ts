@@ -150,7 +150,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     for (const key of all) await asDaemon.put(key, Buffer.from('scrambled'));
     const damaged = await run('restore', '--data-dir', 'never');
     await asDaemon.delete(all);
-    const says = new RegExp(`last intact at (\\S+), with backups up to revision ${state.revision}$`);
+    const says = new RegExp(`last intact at (\\S+), up to revision ${state.revision}$`);
     expectFailure(damaged, { code: 'MANIFEST_DAMAGED', exitCode: 4, says });
     const missing = await run('list');
     expectFailure(missing, { code: 'NO_BACKUP', exitCode: 6, says, remedy: /--store-as-of/ });
