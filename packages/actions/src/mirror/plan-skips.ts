@@ -176,7 +176,8 @@ function noTimeline(timeline: number, newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The source cluster has no timeline ${timeline}: its newest known timeline (backup history) is ${newest}`,
     facts: { ofMirror: 'skip-no-timeline', timeline, newest },
-    remedy: 'Give only the revision number, without a timeline, as `etcd-ops history` shows it.',
+    remedy:
+      'Give only the revision number, such as 1234, with nothing before it. `etcd-ops history` lists the revisions of a key.',
   });
 }
 

@@ -61,7 +61,7 @@ export async function chooseDefaultFile(
   }
 
   const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, correction);
-  // If standard error is meant for a program, the note about the configuration file is printed only when the command fails.
+  // If the user asked for machine-readable output, the note about the configuration file is printed only when the command fails.
   if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
   host.tell(note);
   return {};

@@ -67,8 +67,8 @@ export const natsConfigCommand = defineCommand({
     },
     {
       command: 'etcd-ops nats-config --dir /etc/nats --rotate watcher',
-      en: 'create a new secret for one role',
-      zh: '为某个角色重新生成密钥',
+      en: 'replace the NATS credentials of the watcher services',
+      zh: '更换 watcher 服务的 NATS 凭证',
     },
   ],
   uses: () => ({ writes: { options: ['dir'] } }),

@@ -65,8 +65,8 @@ export interface Call {
   /** Notes for the user before the command starts: one line each, for standard error. */
   readonly notes: readonly string[];
   /**
-   * A note that the default configuration file was not used. If standard error is meant for a program, the note is printed only when the
-   * command fails.
+   * A note that the default configuration file was not used. If the user asked for machine-readable output, the note is printed only when
+   * the command fails.
    */
   readonly failureNote?: LocalizedText | undefined;
 }

@@ -31,7 +31,7 @@ export const uiFlags = {
   }),
   ...accessFlags,
   allowWrites: boolean({
-    en: "let the console change the running cluster, with the permissions of --etcd-username; with --nats and no --endpoints, the fleet's restorer services make the changes",
+    en: 'let the console write to etcd, as the user in --etcd-username. With --nats and no --endpoints, the restorer services write instead, with their own credentials',
     zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
   }),
   ...writeClustersFlag,

@@ -205,7 +205,7 @@ export const SERVICE_PROBLEMS = {
               zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
             },
             advice: (say) => ({
-              en: `If the new host ${rival} has the real cluster, run ${say.command('unpin', disputePin('host', timeline))}. If the previous host ${host} has the real cluster, run:`,
+              en: `If your clients use the etcd on the new host ${rival}, run ${say.command('unpin', disputePin('host', timeline))}. If they use the etcd on the previous host ${host}, run:`,
               zh: `若真正的集群在新主机 ${rival} 上，请运行 ${say.command('unpin', disputePin('host', timeline))}。若在原主机 ${host} 上，请运行：`,
             }),
             command: ['unpin', disputePin('rival', timeline)],

@@ -58,7 +58,7 @@ export class HiddenDefinitions {
       if (pauseMs > PAUSE_MS_MAX || revision === created) return undefined;
       const [growth, answer] = [bytes - (writes[index + 1]?.[1] ?? NaN), later.bytes - bytes];
       const isAnswered = answer >= DEFINITION_ANSWER_BYTES.min && answer <= DEFINITION_ANSWER_BYTES.max;
-      // The growth has no upper limit here, because the first write after encryption was enabled adds more bytes.
+      // Check only that the value grew by the minimum. It can grow by more, if this was its first write after encryption was enabled.
       if (isAnswered && growth >= DEFINITION_MARK_BYTES.min) return revision;
       later = { revision, bytes };
     }

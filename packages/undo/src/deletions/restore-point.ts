@@ -88,7 +88,7 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
   if (revisions.length === 1) return revisions[0]!;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The selected objects were removed in ${revisions.length} separate deletions, after the revisions ${revisions.join(', ')}`,
+      en: `The selected objects were removed in ${revisions.length} separate deletions. The last revision before each deletion is: ${revisions.join(', ')}`,
       zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
     },
     remedy: (say) => ({

@@ -28,7 +28,7 @@ export class CaptureMemory {
   readonly ttls = new TtlBacklog();
   /** The last captured revision when the previous attempt to watch the cluster ended, or 0 before the first attempt. */
   capturedRevision = 0;
-  /** The state of the NATS event stream when the previous attempt to watch the cluster opened that stream. */
+  /** The state of the NATS event stream, as recorded at the start of the previous attempt to watch the cluster. */
   stream: StreamConnection | undefined;
   /** The highest revision that etcd has reported in any response. */
   headRevision = 0;

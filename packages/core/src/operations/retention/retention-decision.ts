@@ -57,6 +57,6 @@ export interface ObjectDecision {
 
 export interface RetentionPlan {
   keep: RetentionDecision[];
-  /** The decisions in the order of deletion, which `removeObjects` explains. */
+  /** The objects to delete, in the order in which they must be deleted. `removeObjects` gives the reason for this order. */
   remove: RetentionDecision[];
 }

@@ -25,7 +25,7 @@ const MOMENTS_MAX = 64;
 /**
  * Chooses the past times at which to read a bucket whose backups were deleted or overwritten. `whole` is the state just before the first of
  * these changes. `newest` is the state just before a later change, and is set only if that state can restore a newer revision. For example,
- * if a script deleted one old delta last week, the backups made since then must still be usable.
+ * a script deleted one old delta last week, and the bucket was emptied today. Only `newest` then has the backups of the days in between.
  * @param changeTimes The times of the changes in ascending order. There must be at least one.
  */
 export function newestStateBefore(

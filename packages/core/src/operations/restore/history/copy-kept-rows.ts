@@ -19,7 +19,7 @@ export interface RowTarget {
 }
 
 /**
- * Copies the key versions (rows) that survive a compaction from a full snapshot and its deltas into the empty `key` bucket of a new
+ * Reads a full snapshot and its deltas, and copies each key version that a compaction would keep into the empty `key` bucket of a new
  * database. This is the second pass of a restore that drops history. The first pass (`scanChain`) has listed the surviving versions by
  * their position, which is a sequence number that runs through the snapshot and the deltas. Leaf pages, deltas and blocks without a
  * surviving version are skipped.
