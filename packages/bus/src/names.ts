@@ -12,7 +12,7 @@ export type TaskKind = (typeof TASK_KINDS)[number];
  */
 const KINDS_WITH_ID: readonly TaskKind[] = ['restore', 'verify'];
 
-/** The default worker pool, whose tasks any worker may run. Every other pool is a label that routes tasks to certain hosts. */
+/** The default worker pool, for tasks that name no pool. Every other pool is a label that routes tasks to certain hosts. */
 export const ANY_POOL = 'any';
 
 export const TASKS_STREAM = 'ETCDOPS_TASKS';

@@ -118,7 +118,7 @@ export function checkpointGone(): EtcdOpsError {
       'The checkpoint of the mirror is missing. This is the key in the target cluster that records how far the mirror has copied. Either another client deleted the key, or the target is a different cluster than before',
     facts: { ofMirror: 'checkpoint-gone' },
     remedy:
-      'Check --to-endpoints, then start the mirror again. If the target cluster already has keys under the mirrored prefix, add --replace to overwrite them.',
+      'Check --to-endpoints, then start the mirror again. If the target cluster already has keys under the mirrored prefix, add --replace, which overwrites them and deletes the keys that the source does not have.',
   });
 }
 

@@ -32,7 +32,7 @@ export function createSchedulerMetrics(metrics: Metrics) {
     }),
     destinationLag: metrics.gauge({
       name: 'destination_lag_seconds',
-      help: 'How far an off-site copy of the backups lags behind the newest backup in the primary store. The value is 0 when all backups have been copied.',
+      help: 'How far a copy of the backups lags behind the newest backup in the primary store. The value is 0 when all backups have been copied.',
       labels: { ...labels, destination: 'destination' },
     }),
     ...historyMetrics(metrics),

@@ -113,7 +113,7 @@ function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, 
 
 export function forked(cluster: string, anchor: HistoryAnchor, evidence: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_FORKED', {
-    message: `The history of ${cluster} has diverged from its backups, which end at revision ${anchor.revision} of timeline ${anchor.timeline}. ${evidence}. The full snapshot was not uploaded`,
+    message: `The history of ${cluster} has diverged from its backups, and does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}. ${evidence}. The full snapshot was not uploaded`,
     remedy: {
       en: 'No action is needed. etcd-ops automatically starts a new backup history (timeline) and requests a new full snapshot.',
       zh: '无需任何操作。etcd-ops 会自动开始新的时间线，并请求新的全量备份。',

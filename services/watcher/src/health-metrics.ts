@@ -93,7 +93,7 @@ function declare(metrics: Metrics) {
     }),
     membersDiffer: metrics.gauge({
       name: 'cluster_members_differ',
-      help: '1 if members report different revisions at the same raft index. This check does not compare the hashes of their data, which are compared only when backups are verified.',
+      help: '1 if members report different revisions at the same raft index. This check does not compare the hashes of their data.',
       labels,
       zeros,
     }),

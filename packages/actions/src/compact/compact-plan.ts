@@ -68,7 +68,7 @@ async function resolveCompactRevision(
         zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内`,
       },
       remedy: {
-        en: `Only the newest timeline, ${timeline}, can be compacted. A new timeline begins whenever the cluster is restored. Revisions of earlier timelines can be restored with \`restore --timeline\`.`,
+        en: `Only the newest timeline, ${timeline}, can be compacted. A restore of the cluster usually begins a new timeline. Revisions of earlier timelines can be restored with \`restore --timeline\`.`,
         zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。`,
       },
     });
@@ -116,7 +116,7 @@ function noHistory(compactAt: number, { revision, timeline }: RestorePlan): Etcd
       zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份`,
     },
     remedy: {
-      en: 'Keep less history, with a smaller --keep-history. `list` shows the full snapshots and the revision at which each was compacted.',
+      en: 'Keep less history, with a smaller --keep-history or a later --revision. `list` shows the full snapshots and the revision at which each was compacted.',
       zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。',
     },
   });

@@ -120,11 +120,11 @@ export const DIRECTORY_TEXTS = {
     zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，且没有备份`,
   }),
   newerKeys: (dataDir: string, revision: number, ofBackups: number) => ({
-    en: `the data directory ${dataDir} is used instead of the backups: it has revision ${revision}, and the backups end at ${ofBackups}`,
+    en: `the data directory ${dataDir} is used: it has revision ${revision}, and the backups end at ${ofBackups}`,
     zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，而备份止于 ${ofBackups}`,
   }),
   newerUsers: (dataDir: string, revision: number) => ({
-    en: `the data directory ${dataDir} is used instead of the backups: it has the same revision as the backups, ${revision}, and the newest users and roles`,
+    en: `the data directory ${dataDir} is used: it has the same revision as the backups, ${revision}, and the newest users and roles`,
     zh: `将使用数据目录 ${dataDir}：其 revision 与备份同为 ${revision}，且用户和角色是最新的`,
   }),
   backupsAreNewest: (dataDir: string, revision: number, ofBackups: number) => ({

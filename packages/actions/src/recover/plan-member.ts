@@ -124,7 +124,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
       ? []
       : [
           {
-            en: `${words.join(', ')} must be removed too, because etcd refuses to add a member while another member is lost`,
+            en: `${words.join(', ')} must be removed too, because etcd would otherwise refuse to add a member`,
             zh: `${words.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
           },
         ]),

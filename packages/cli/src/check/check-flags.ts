@@ -42,7 +42,7 @@ export const checkFlags = {
     zh: '只报告该时间点之后他人的改动，此前的改动视为已知',
   }),
   deletions: boolean({
-    en: 'fail while an alarm about deleted keys is open. Each alarm has a pin, which protects the backup from before the deletion. The alarm closes when that pin is removed or expires',
+    en: 'fail while an alarm about deleted keys is open. Only alarms with a pin count. The pin protects the backup from before the deletion, and the alarm closes when that pin is removed or expires',
     zh: '存在删除告警所建的固定点时失败',
   }),
   recovery: boolean({

@@ -119,7 +119,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
       message: `Some backups of ${cluster} that are older than --before may still exist`,
       cause: failure,
       remedy: (say) => ({
-        en: `Remove the remaining backups as the report above describes, and run ${say.command('gc', 'apply', ...again)}.`,
+        en: `Resolve the items in the report above, and run ${say.command('gc', 'apply', ...again)}.`,
         zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...again)}。`,
       }),
     });

@@ -30,7 +30,7 @@ export const ERROR_CODES = {
     exit: 5,
     cause: 'No backup chain (a full snapshot and its incremental backups) covers the requested revision.',
     remedy: (say) =>
-      `\`list\` shows the restorable ranges. Each restore of the cluster starts a new backup history, called a timeline. For a revision from an earlier timeline, select that timeline with ${say.option('timeline')}.`,
+      `\`list\` shows the restorable ranges. A restore of the cluster usually starts a new backup history, called a timeline. For a revision from an earlier timeline, select that timeline with ${say.option('timeline')}.`,
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {

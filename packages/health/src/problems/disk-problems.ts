@@ -96,7 +96,7 @@ export const DISK_PROBLEMS = {
         evictionPercent === undefined
           ? { en: 'the disk space reserved for etcd', zh: '为 etcd 预留的空间' }
           : {
-              en: `the ${percent} % of free space below which the kubelet evicts pods`,
+              en: `the ${percent} % of the disk that must stay free so that the kubelet evicts no pods`,
               zh: ` ${percent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
             };
       return {

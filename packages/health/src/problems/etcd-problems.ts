@@ -134,7 +134,7 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `The etcd at the configured endpoints is no longer part of the cluster, and the members ${listed(members).en} are still running but cannot be queried from this host.`,
+        en: `The configured endpoints no longer lead to the cluster, and its members ${listed(members).en} are still running but cannot be queried from this host.`,
         zh: `endpoint 已无法通向集群，但 ${listed(members).zh} 仍在运行，只是无法从本机访问。`,
       },
       advice: {

@@ -86,7 +86,7 @@ const REFUSALS = {
       zh: 'restorer 没有该运行中集群的凭据',
     },
     why: {
-      en: 'The restorer service reads the credentials of each cluster from a subdirectory of ETCD_OPS_UNDELETE_AUTH_DIR. There is no subdirectory for this cluster.',
+      en: 'The restorer service reads the credentials of each cluster from a subdirectory of ETCD_OPS_UNDELETE_AUTH_DIR. It found no usable credentials there for this cluster.',
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {

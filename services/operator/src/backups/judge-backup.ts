@@ -201,7 +201,7 @@ function missingEvidence(
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread
     ? starting(
-        'The revision history of etcd has changed, for example through a restore. The operator is comparing the new history with the backups.',
+        'The revision history of etcd has changed, for example through a restore. The new history is being compared with the backups.',
       )
     : undefined;
 }

@@ -145,10 +145,10 @@ async function probe(run: TaskRun): Promise<number> {
     if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
-  return await goTo(run, 'Save', {
-    message:
-      'Measuring the free space on the volumes, and pinning the backups that the restore needs (protecting them from deletion).',
-  });
+  const pinning = hasSource(run)
+    ? ''
+    : ', and pinning the backups that the restore needs (protecting them from deletion)';
+  return await goTo(run, 'Save', { message: `Measuring the free space on the volumes${pinning}.` });
 }
 
 /** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed. @throws TaskFailure */

@@ -202,7 +202,7 @@ const EVIDENCE_TEXTS: Record<ForkEvidence, string> = {
 function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<'telemetry'>): NewHistory {
   const { timeline, revision, newestTimeline } = resume;
   const error = new EtcdOpsError('CLUSTER_FORKED', {
-    message: `The history of ${telemetry.cluster} has diverged from its backups, which end at revision ${revision} of timeline ${timeline}. ${EVIDENCE_TEXTS[evidence]}`,
+    message: `The history of ${telemetry.cluster} has diverged from its backups, and does not continue from revision ${revision} of timeline ${timeline}. ${EVIDENCE_TEXTS[evidence]}`,
   });
   const found = `${timeline}/${revision}/${evidence}`;
   const logForked = (): void => {

@@ -22,7 +22,7 @@ const requestSelectionSchema = z
       (way) => way !== undefined,
     );
     return (ways.length === 1 || (ways.length === 0 && (deletion ?? since) !== undefined)) && !(kind && kinds);
-  }, 'Select exactly one of these: keys, a prefix, objects, or a deletion');
+  }, 'Select only one of keys, a prefix or objects. If you select none, name a deletion');
 
 export const planRequestSchema = z.strictObject({
   select: requestSelectionSchema,

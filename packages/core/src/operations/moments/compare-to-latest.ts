@@ -13,7 +13,7 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 }
 
 /**
- * Lists all keys that changed between an earlier state and the latest state. Each restore of the cluster starts a new timeline (history),
+ * Lists all keys that changed between an earlier state and the latest state. A restore usually starts a new timeline (history),
  * which may be missing the last writes before that restore. So the final state of each intermediate timeline is compared too. A key that
  * changed in several timelines is listed once, with its change in the newest of them.
  */
