@@ -164,7 +164,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     expect(found.map(({ value }) => value.toString())).toEqual(CONFIG.map(() => VALUE));
     await daemon.tasks.store((await keys.readTogether([])).revision);
     expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]);
-    expect(await succeed('status', '--verbose', ...remote)).toContain('the data has been restored');
+    expect(await succeed('status', '--verbose', ...remote)).toContain('the keys exist again');
   });
 
   test('is no longer offered or red in the console once its keys are back', skipFor(missingBrowser()), async () => {

@@ -23,7 +23,7 @@ export function several(clusters: readonly Choice[]): Record<'message' | 'remedy
   const flag = isOneName ? '--bucket' : '--cluster-name';
   return {
     message: {
-      en: `Several clusters match this command: ${listOf(clusters)}`,
+      en: `It is unclear which cluster you mean. Known clusters: ${listOf(clusters)}`,
       zh: `无法确定指哪个集群；已知的有 ${listOf(clusters)}`,
     },
     remedy: { en: `Select one with ${flag}.`, zh: `请用 ${flag} 指定。` },

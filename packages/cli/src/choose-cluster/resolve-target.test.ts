@@ -230,8 +230,10 @@ describe('on a host with the installed service', () => {
   test('one of several clusters must be named', async () => {
     write('etc/snapshot.env', '# The service has never run.\n');
     fleet('prod', 'test');
-    await expect(resolved('undelete k')).rejects.toThrow('Several clusters match this command: prod (/b), test (/b)');
-    await expect(resolved('members remove m1')).rejects.toThrow('Several clusters match this command');
+    await expect(resolved('undelete k')).rejects.toThrow(
+      'It is unclear which cluster you mean. Known clusters: prod (/b), test (/b)',
+    );
+    await expect(resolved('members remove m1')).rejects.toThrow('It is unclear which cluster you mean. Known clusters');
     await expect(resolved('members --cluster-name prd')).rejects.toThrow('did you mean prod?');
     expect((await resolved('undelete k --cluster-name test')).options).toMatchObject({
       bucket: '/b',
@@ -243,7 +245,7 @@ describe('on a host with the installed service', () => {
   test('a cluster is not the only one while a source cannot be read', async () => {
     install();
     write('etc/clusters.yaml', 'clusters: [');
-    await expect(resolved('undelete k')).rejects.toThrow('Several clusters match this command');
+    await expect(resolved('undelete k')).rejects.toThrow('It is unclear which cluster you mean. Known clusters');
   });
 });
 

@@ -13,8 +13,8 @@ export const clusterCommand = defineCommand({
     zh: '在服务运行时添加、编辑、移除、列出或查看集群',
   },
   description: {
-    en: 'Manages the clusters that a fleet (--nats) or a daemon (--state-dir) backs up. Running services pick up changes within seconds. `add` takes the flags of `snapshot`, or a file with one or more clusters. `edit` changes the fields given with --set and --unset, and fails if the configuration was changed concurrently. `remove` stops the backups of a cluster, and keeps its existing backups. If a cluster was defined in a file for `apply`, the next `apply` resets the cluster to the settings in that file. `apply` does not affect clusters that were added with this command.',
-    zh: '修改要备份的集群：位于 --nats 指定的 NATS，或 --state-dir 的守护进程的内置 NATS。运行中的服务数秒内生效，无需重启。add 使用与 `snapshot` 相同的参数，或包含一个或多个集群的文件。edit 修改 --set、--unset 所指的字段；若他人已先修改则不做任何改动。remove 停止备份，已有备份保留。此处添加的集群不受 `up`、`apply` 读取的文件影响；文件中的集群在下次应用该文件时以文件为准。',
+    en: 'Manages the clusters that a fleet (--nats) or a daemon (--state-dir) backs up. Running services pick up changes within seconds. `add` takes the flags of `snapshot`, or a file with one or more clusters. `edit` changes the fields given with --set and --unset, and fails if the configuration was changed concurrently. `remove` stops the backups of a cluster, and keeps its existing backups. If a cluster was defined in a file for `apply`, the next `apply` resets the cluster to the settings in that file. A cluster that was added with this command stays, unless `apply` runs with --prune and its file omits the cluster.',
+    zh: '修改要备份的集群：位于 --nats 指定的 NATS，或 --state-dir 的守护进程的内置 NATS。运行中的服务数秒内生效，无需重启。add 使用与 `snapshot` 相同的参数，或包含一个或多个集群的文件。edit 修改 --set、--unset 所指的字段；若他人已先修改则不做任何改动。remove 停止备份，已有备份保留。此处添加的集群会保留，除非 `apply` 加了 --prune 且文件中没有该集群；文件中的集群在下次应用该文件时以文件为准。',
   },
   argument: {
     name: 'action',

@@ -42,7 +42,7 @@ export function describePolicy(settings: PolicySettings): string {
         }
       : hasWindow
         ? {
-            en: `Deltas older than ${window} are kept only if they belong to the newest full snapshot`,
+            en: 'Apart from the deltas that this needs, only those of the newest full snapshot are kept',
             zh: '除此之外，只有最新的全量备份保留其增量备份',
           }
         : { en: 'Only the deltas after the newest full snapshot are kept', zh: '只有最新的全量备份保留其增量备份' };
