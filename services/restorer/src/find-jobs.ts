@@ -93,7 +93,7 @@ function noJob(cluster: string, kind: string | undefined): EtcdOpsError {
       zh: `最近一周内没有受理过 ${cluster} 的此类任务`,
     },
     remedy: {
-      en: 'If you sent such a request, it did not reach the restorer service. Send the request again.',
+      en: 'If you sent such a request, the restorer service has not recorded it. Send the request again.',
       zh: '如果您发送过请求，则没有 restorer 记录到它。请重新发送。',
     },
   });

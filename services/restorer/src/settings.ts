@@ -69,7 +69,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'The directory with the etcd credentials for reading and changing running clusters. The credentials are used for the console, and for `undelete` and `rollback` over NATS. If no directory is set, the restorer refuses all requests that need a running cluster. docs/operations/undelete.md explains who can use the credentials.',
+      'The directory with the etcd credentials for reading and changing running clusters. The credentials are used for the console, and for `undelete` and `rollback` over NATS. If no directory is set, the restorer refuses these requests. docs/operations/undelete.md explains who can use the credentials.',
     ),
   proofEtcd: z
     .string()

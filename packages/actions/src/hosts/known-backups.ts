@@ -94,7 +94,7 @@ export function refuseOtherCluster(
         zh: `${shell.label}：${dataDir} 属于集群 ${found}，而不是 ${wanted}`,
       },
       remedy: {
-        en: 'Nothing was changed. Check --ssh, --bucket and --cluster-name. The cluster id also changes when etcd is reinitialized. If these are the right hosts and their etcd was reinitialized, add --allow-other-cluster.',
+        en: 'Nothing was changed. Check --ssh, --bucket and --cluster-name. The cluster id can also change when etcd is reinitialized. If these are the right hosts and their etcd was reinitialized, add --allow-other-cluster.',
         zh: '未改动任何内容。请检查 --ssh、--bucket 与 --cluster-name。若主机无误，只是其上的 etcd 被重新初始化了，请加上 --allow-other-cluster。',
       },
     });

@@ -91,7 +91,7 @@ export function missingExplainer(
     for await (const _ of entriesOf(pages, (page) => page.history)) return;
     const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
     context.onHint?.({
-      en: `"${what}" was not found on the newest timeline (the history since the most recent restore). Check the spelling, and the name of the cluster.`,
+      en: `"${what}" was not found on the newest timeline (backup history). Check the spelling, and the name of the cluster.`,
       zh: `最新的时间线中找不到 "${what}"。请检查拼写与集群名称。`,
     });
   };

@@ -179,8 +179,8 @@ async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: R
 function notBackedUp(newest: number, head: number): EtcdOpsError {
   return new EtcdOpsError('ROLLBACK_INCOMPLETE', {
     message: {
-      en: `The current values of these keys (revision ${head}) are not backed up yet (the backups end at revision ${newest}), so the rollback could not be undone later; nothing was written`,
-      zh: `这些 key 的当前值（revision ${head}）尚未备份（备份止于 revision ${newest}），回滚将无法撤销；未写入任何内容`,
+      en: `The current values of these keys (revision ${head}) are not in the backups (which end at revision ${newest}), so the rollback could not be undone later; nothing was written`,
+      zh: `这些 key 的当前值（revision ${head}）不在备份中（备份止于 revision ${newest}），回滚将无法撤销；未写入任何内容`,
     },
     remedy: (say) => ({
       en: `Check that the backups are running, or take a backup with ${say.command('snapshot', '--once', '--like-daemon')}. To roll back anyway, without a way to return to the current values, add ${say.option('no-pin')}.`,

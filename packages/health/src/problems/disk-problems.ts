@@ -36,7 +36,7 @@ function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
       zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again. If no revisions are missing from the backups after that, delete the directory.',
+      en: 'If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again, so delete the directory if no revisions are missing from the backups after that.',
       zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。',
     },
     lead: { en: 'To test the backups:', zh: '检查备份：' },

@@ -77,7 +77,7 @@ const STANDING_BY: ProblemTexts = {
     zh: '本机的守护进程是备用守护进程，且没有活动守护进程续期租约，新的变更可能没有备份。',
   },
   advice: {
-    en: 'The standby becomes active automatically once the backup store accepts writes and etcd responds.',
+    en: 'The standby becomes active automatically, but only while the backup store accepts writes and etcd responds.',
     zh: '备用守护进程会自动成为活动守护进程，前提是存储可以写入且 etcd 有响应。',
   },
   lead: CHECK,

@@ -90,7 +90,7 @@ const REFUSALS = {
       zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
     remedy: {
-      en: 'In the directory that ETCD_OPS_UNDELETE_AUTH_DIR names, create a subdirectory with the name of the cluster. Put the etcd addresses into a file named `endpoints` in that subdirectory. If etcd requires credentials, add the files `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
+      en: 'In the directory that ETCD_OPS_UNDELETE_AUTH_DIR names, create a subdirectory with the name of the cluster. Put the etcd addresses into a file named `endpoints` in that subdirectory. Add those of these files that etcd needs: `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',
       zh: '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
     },
   },

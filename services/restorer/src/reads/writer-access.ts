@@ -89,7 +89,7 @@ function notAllowed(cluster: string, path: string): EtcdOpsError {
       zh: `restorer 没有 ${cluster} 的写入凭证，因此不能写入`,
     },
     remedy: {
-      en: `On each host that runs the restorer service, create the file endpoints in ${path}. If etcd requires credentials, add the files username, password, ca.crt, tls.crt and tls.key.`,
+      en: `On each host that runs the restorer service, create the file endpoints in ${path}. Add those of these files that etcd needs: username, password, ca.crt, tls.crt and tls.key.`,
       zh: `请在各 restorer 的 ${path} 中创建文件 endpoints。若 etcd 需要，再添加文件 username、password、ca.crt、tls.crt 与 tls.key。`,
     },
     facts: { path },

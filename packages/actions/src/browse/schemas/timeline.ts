@@ -55,7 +55,10 @@ export const timelineSchema = z.object({
         .describe(
           'The verification results of this snapshot, newest first, without checks for which the encryption key was missing',
         ),
-      isLeaving: z.literal(true).exactOptional().describe('The next garbage collection removes this snapshot'),
+      isLeaving: z
+        .literal(true)
+        .exactOptional()
+        .describe('The next garbage collection removes this snapshot, or marks it for removal'),
     }),
   ),
   gaps: z.array(
