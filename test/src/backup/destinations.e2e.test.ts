@@ -102,7 +102,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
     const { timelines } = JSON.parse(listed.stdout) as { timelines: { fulls: { key: string }[] }[] };
     expect(timelines[0]!.fulls.map(({ key }) => key)).toEqual(await fulls(store));
   }
-  expect((await runCli(['list', ...named, 'moon'])).stderr).toContain('it has near, far');
+  expect((await runCli(['list', ...named, 'moon'])).stderr).toContain('its copy destinations are near, far');
   const hashes: string[] = [];
   for (const [name, place] of Object.entries(places)) {
     const data = scratch.file(`restored-${name}`);

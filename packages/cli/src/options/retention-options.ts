@@ -84,8 +84,8 @@ export const retentionFlags = {
       en: 'with-base, or newest-chain if --point-in-time-window is set',
       zh: 'with-base；指定 --point-in-time-window 时为 newest-chain',
     },
-    en: 'which deltas (incremental backups) to keep once they are older than --point-in-time-window: `with-base` keeps the deltas of every kept full snapshot, and `newest-chain` keeps only those of the latest full snapshot',
-    zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量',
+    en: 'which deltas (incremental backups) to keep once they are older than --point-in-time-window: `with-base` keeps the deltas of every kept full snapshot, and `newest-chain` keeps only those of the latest full snapshot, and those that the window needs',
+    zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量，以及窗口所需的增量',
   }),
   garbageCollectionGrace: duration({
     ...fieldWithDefault('retention.graceMs'),

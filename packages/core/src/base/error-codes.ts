@@ -63,8 +63,7 @@ export const ERROR_CODES = {
   },
   HOST_FILES_MISSING: {
     exit: 6,
-    cause:
-      'No files of the selected host were backed up before this point in time. Host files, such as certificates, are backed up only when a full snapshot is taken.',
+    cause: 'The backups have no files of the selected host, such as its certificates, from before this point in time.',
     remedy: (say) =>
       `Back up the files with \`snapshot --with-files\`; ${say.command('list')} shows which host files are in the backups.`,
     retriable: false,
