@@ -36,7 +36,7 @@ test('the archive of a release sets up a fleet that restores the last write', { 
   const key = readFileSync(folder.file('keys/key.txt'), 'utf8');
   await expect(run('prepare')).rejects.toThrow('Replace CHANGE-ME in .env');
   await expect(project.run(['up', '--wait'], UP_MS)).rejects.toThrow("didn't complete successfully");
-  expect(await project.run(['logs', 'apply'])).toMatch(/line \d+: CHANGE-ME/);
+  expect(await project.run(['logs', 'apply'])).toMatch(/line \d+: the placeholder CHANGE-ME/);
   writeFileSync(folder.file('fleet/clusters.yaml'), CLUSTERS);
   const settings = readFileSync(folder.file('.env'), 'utf8');
   writeFileSync(folder.file('.env'), settings.replaceAll('"url":"https://CHANGE-ME"', '"urlFile":"/fleet/absent"'));

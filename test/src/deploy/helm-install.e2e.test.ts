@@ -74,7 +74,9 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const asNats = `--as=system:serviceaccount:${namespace}:nats`;
     await expect(kubectl(asNats, '-n', namespace, 'get', 'secret', 'store')).rejects.toThrow(/forbidden/);
     await expect(kubectl(asNats, '-n', namespace, 'create', 'secret', 'generic', 'other')).rejects.toThrow(/forbidden/);
-    await expect(install(namespace, { store, fleet: { profile: 'small' } })).rejects.toThrow(/runs with 3/);
+    await expect(install(namespace, { store, fleet: { profile: 'small' } })).rejects.toThrow(
+      /cannot be changed from 3 to 1/,
+    );
 
     // An upgrade to one pod, with a first cluster and with TLS for NATS; every pod is replaced.
     await Promise.all([...services, ...nodes].map((pod) => pod.kill()));

@@ -167,6 +167,9 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
       expect(Number((await host.keys.call('maintenance/status'))['dbSize'])).toBeLessThan(1_000_000);
     }
     await expectBackups('/after/space');
+    // The deletion has raised an alarm, which lasts until the operator confirms that it was intended.
+    const confirmed = await production.shell('active').paste(await operator.advised('unpin', 'active')).result;
+    expect(confirmed.exitCode, confirmed.stderr).toBe(0);
   });
 
   test('a rebuild asks for the key while the survivor runs, and its start files have the old addresses', async () => {

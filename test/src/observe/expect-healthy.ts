@@ -91,7 +91,8 @@ function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
     Math.max(0, ...named(name).flatMap(({ labels, value }) => (labels.includes(label) ? value : [])));
   const clusters = new Set(named('next_tick_timestamp_seconds').map(({ labels }) => labels.split(',')[0]!));
   const lines = [...named('problem'), ...named('queue_tasks')]
-    .filter(({ value }) => value > 0)
+    // The task that records etcd's hashes waits a minute for a compaction, and is due at any time of the day.
+    .filter(({ labels, value }) => value > 0 && labels !== 'kind="witness"')
     .map(({ name, labels }) => `${name}{${labels}}`);
   if (clusters.size === 0) lines.push('No target has a scheduler');
   for (const cluster of clusters) {
