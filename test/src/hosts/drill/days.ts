@@ -66,9 +66,10 @@ export const DAYS: Record<string, (round: Round) => Promise<void>> = {
     };
     if (random.fraction() < 0.5) await (await untilWaiting()).stop('SIGKILL');
     const command = await untilWaiting();
-    const [, sound, steps, flags] = /As root on (\w+):\n([^]+)\nThen, .*\n(.+)/.exec(
-      command.output() + command.errors(),
-    )!;
+    const [, sound, steps, flags] =
+      /As root on (\w+), run:\n([^]+)\nThis prints a .* with these additional flags:\n(.+)/.exec(
+        command.output() + command.errors(),
+      )!;
     const printed = await hosts.find(({ name }) => name === sound)!.run(steps!);
     await blank.run(`${/^kubeadm join .*/m.exec(printed)![0]} ${flags}`);
     assert.equal((await command.result).exitCode, 0);
