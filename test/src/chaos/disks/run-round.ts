@@ -44,7 +44,7 @@ export async function runRound(round: Round): Promise<Outcome> {
     if (found === -1) {
       site.findings.push(`the cluster never had this state:\n${content}\nits last one:\n${last.content}`);
     } else if (found < allowed) site.findings.push(`it has state ${found}, although state ${allowed} can be proved`);
-    if (!isLossHidden && !/missing|not written whole|only partly written|is not used/.test(said)) {
+    if (!isLossHidden && !/missing|partly written|is not used/.test(said)) {
       site.findings.push('acknowledged writes were lost without a word');
     }
     return site.outcome('some');
