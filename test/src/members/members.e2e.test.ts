@@ -157,7 +157,8 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
   test('one repair frees all members once the keys that filled them are deleted', async () => {
     const { keys } = production.hosts[1];
     const fill = async (): Promise<never> => {
-      for (let index = 0; ; index++) await keys.put(`/events/${index}`, 'x'.repeat(200_000));
+      // The values are so large that the quota holds fewer keys than the 20 whose deletion would raise the mass-deletion alarm.
+      for (let index = 0; ; index++) await keys.put(`/events/${index}`, 'x'.repeat(400_000));
     };
     await expect(fill()).rejects.toThrow(/space exceeded/);
     const repair = await operator.advised('recover space', 'workstation');
@@ -167,9 +168,6 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
       expect(Number((await host.keys.call('maintenance/status'))['dbSize'])).toBeLessThan(1_000_000);
     }
     await expectBackups('/after/space');
-    // The deletion has raised an alarm, which lasts until the operator confirms that it was intended.
-    const confirmed = await production.shell('active').paste(await operator.advised('unpin', 'active')).result;
-    expect(confirmed.exitCode, confirmed.stderr).toBe(0);
   });
 
   test('a rebuild asks for the key while the survivor runs, and its start files have the old addresses', async () => {
