@@ -5,11 +5,13 @@ import { callApi, listAnswerSchema, restoreAnswerSchema } from '@etcd-ops/bus';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { buildImage, buildS3Image, composeProject, IMAGE, type ComposeProject } from './compose-project.ts';
-import { ROOT, whyNoCompose } from './docker.ts';
+import { missingImage, ROOT, whyNoCompose } from './docker.ts';
 import { dockerOk, MEMBERS, outsideServers, type OutsideServers } from './outside-servers.ts';
 
 /** The commit of 0.7.0. */
 const RELEASE = '8d3fe02e4';
+/** The Dockerfile of that release copies etcd from this image. */
+const RELEASED_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
 const RELEASED_IMAGE = 'etcd-ops:test-0.7';
 const PREFIX = `etcd-ops-months-${process.pid}`;
 const ZONE = 'Asia/Shanghai';
@@ -47,7 +49,11 @@ test(
   async (context) => {
     const lacksRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: ROOT }).status !== 0;
     if (lacksRelease) return context.skip('this copy lacks the history of Git');
-    const reason = (await whyNoCompose()) ?? (await buildImage()) ?? (await buildS3Image());
+    const reason =
+      (await whyNoCompose()) ??
+      (await missingImage(RELEASED_ETCD_IMAGE)) ??
+      (await buildImage()) ??
+      (await buildS3Image());
     if (reason !== undefined) return context.skip(reason);
     await using scratch = tempDir();
     await using first = machine('first', scratch.file('first'));
