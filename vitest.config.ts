@@ -16,6 +16,7 @@ const tests = (suffix: string): string[] => [
 ];
 
 const nightlyFiles = Object.keys(NIGHTLY_FILES).map(testPath);
+const realNodeFiles = nightlyFiles.filter((path) => path.includes('/real-node/'));
 const projects = [
   ...TEST_KINDS.map(({ name, suffix, isLight }) => {
     const narrower = TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix));
@@ -26,7 +27,8 @@ const projects = [
       exclude: [...narrower.map((other) => `**/*${other.suffix}`), ...nightlyFiles],
     };
   }),
-  { name: 'nightly', tier: 'slow' as const, include: nightlyFiles, exclude: [] },
+  { name: 'nightly', tier: 'slow' as const, include: nightlyFiles, exclude: realNodeFiles },
+  { name: 'real-node', tier: 'slow' as const, include: realNodeFiles, exclude: [] },
 ];
 
 /** A file with its servers takes up to about this much memory. */

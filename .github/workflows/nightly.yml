@@ -1,4 +1,5 @@
 # The parts of bin/nightly side by side, and planted faults. A failed drill prints the command that repeats it. A release runs this, too.
+# The parts `real-node` and `real-sizes` are left out, because they need a machine of their own.
 name: nightly
 on:
   schedule:

@@ -1,6 +1,7 @@
 /**
  * The test files that only `bin/test --nightly` runs, unless a filter selects them. Each maps to a test that still covers the same feature
- * against real servers in `.ci/run`. All paths are relative to `test/src`.
+ * against real servers in `.ci/run`. All paths are relative to `test/src`. The files in `real-node` always need a filter, and have their own
+ * parts in `bin/nightly`.
  */
 export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'backup/dispute.e2e': 'backup/cloned-host.e2e',

@@ -15,9 +15,16 @@ test('bin/nightly has each drill of bin/chaos', () => {
   expect(capture(listParts(), /bin\/chaos (\w+)/g)).toEqual(expect.arrayContaining(drills));
 });
 
-test('the nightly workflow runs each part of bin/nightly', () => {
+test('the nightly workflow runs each part of bin/nightly, except those that need a real node', () => {
   const workflow = read('.github/workflows/nightly.yml');
-  expect(capture(workflow, /- (?:run: )?bin\/nightly (\S+)/g)).toEqual(capture(listParts(), /^(\S+)/gm));
+  const parts = capture(listParts(), /^(\S+) +(?!.*real-node\/)/gm);
+  expect(capture(workflow, /- (?:run: )?bin\/nightly (\S+)/g)).toEqual(parts);
+});
+
+test('bin/nightly selects each test that needs a real node', () => {
+  const files = Object.keys(NIGHTLY_FILES).filter((name) => name.startsWith('real-node/'));
+  const selected = capture(listParts(), / (real-node\/\S+)/g).map((filter) => `${filter}.e2e`);
+  expect(selected.toSorted()).toEqual(files.toSorted());
 });
 
 test.each([

@@ -4,6 +4,7 @@ import { vitestArguments } from './test-tiers.ts';
 const QUICK = ['--project=quick'];
 const SLOW = ['--project=path', '--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
 const NIGHTLY = '--project=nightly';
+const FILTERED = [NIGHTLY, '--project=real-node'];
 
 test.each([
   [[], QUICK],
@@ -19,15 +20,15 @@ test.each([
     [...SLOW, NIGHTLY],
   ],
   [['--all'], [...QUICK, ...SLOW]],
-  [['bolt'], [...QUICK, ...SLOW, NIGHTLY, 'bolt']],
+  [['bolt'], [...QUICK, ...SLOW, ...FILTERED, 'bolt']],
   [
     ['-t', 'a torn page'],
-    [...QUICK, ...SLOW, NIGHTLY, '-t', 'a torn page'],
+    [...QUICK, ...SLOW, ...FILTERED, '-t', 'a torn page'],
   ],
-  [['--testNamePattern=torn'], [...QUICK, ...SLOW, NIGHTLY, '--testNamePattern=torn']],
+  [['--testNamePattern=torn'], [...QUICK, ...SLOW, ...FILTERED, '--testNamePattern=torn']],
   [
     ['--slow', 'mirror'],
-    [...SLOW, NIGHTLY, 'mirror'],
+    [...SLOW, ...FILTERED, 'mirror'],
   ],
   [
     ['--project', 'chaos'],

@@ -47,7 +47,9 @@ export function vitestArguments(given: readonly string[]): string[] {
   const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier || (isOfVersions && kind.isLight === true));
   const hasSlow = isAll || tier === 'slow';
   const nightly = hasSlow && (hasFilter || given.includes('--nightly')) ? ['--project=nightly'] : [];
-  return [...kinds.map(({ name }) => `--project=${name}`), ...nightly, ...passed];
+  // The pods of a real node get most of the CPU time, so that other tests beside them time out. Only a filter selects these tests.
+  const realNode = hasSlow && hasFilter ? ['--project=real-node'] : [];
+  return [...kinds.map(({ name }) => `--project=${name}`), ...nightly, ...realNode, ...passed];
 }
 
 // Prints the vitest arguments, quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
