@@ -179,7 +179,7 @@ export class Operator {
         const [, toldName] =
           new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
         const settings = join(valueOf('--start-files'), toldName ?? host.name, 'etcd.conf.yml');
-        const isTold = toldName !== undefined || printed.includes(`/${host.name}.sh\n`);
+        const isTold = toldName !== undefined || new RegExp(String.raw`/${host.name}\.sh(?: &&)?\n`).test(printed);
         if (!isTold || !existsSync(settings)) continue;
         waiting.delete(host);
         await this.#startAnew(
