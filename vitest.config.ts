@@ -2,7 +2,7 @@ import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { GUARD_NODE_FLAGS, ISOLATION_VARIABLES, removeUserSettings } from './test/kit/src/isolation.ts';
-import { NIGHTLY_FILES, testPath } from './tools/test/nightly-files.ts';
+import { NIGHTLY_FILES, REAL_NODE_FILES, testPath } from './tools/test/nightly-files.ts';
 import { DrillsFirst } from './tools/test/test-order.ts';
 import { ProgressReporter } from './tools/test/test-progress.ts';
 import { TEST_KINDS } from './tools/test/test-tiers.ts';
@@ -16,7 +16,7 @@ const tests = (suffix: string): string[] => [
 ];
 
 const nightlyFiles = Object.keys(NIGHTLY_FILES).map(testPath);
-const realNodeFiles = nightlyFiles.filter((path) => path.includes('/real-node/'));
+const realNodeFiles = REAL_NODE_FILES.map(testPath);
 const projects = [
   ...TEST_KINDS.map(({ name, suffix, isLight }) => {
     const narrower = TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix));

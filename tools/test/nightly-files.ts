@@ -1,7 +1,6 @@
 /**
  * The test files that only `bin/test --nightly` runs, unless a filter selects them. Each maps to a test that still covers the same feature
- * against real servers in `.ci/run`. All paths are relative to `test/src`. The files in `real-node` always need a filter, and have their own
- * parts in `bin/nightly`.
+ * against real servers in `.ci/run`. All paths are relative to `test/src`.
  */
 export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'backup/dispute.e2e': 'backup/cloned-host.e2e',
@@ -48,6 +47,11 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'undelete/several-deletions.e2e': 'undelete/deleted.e2e',
   'undelete/undelete.chaos': 'undelete/undelete.e2e',
 };
+
+/** The nightly files that start a real Kubernetes node. They run only if a filter selects them, and have their own parts in `bin/nightly`. */
+export const REAL_NODE_FILES: readonly string[] = Object.keys(NIGHTLY_FILES).filter((name) =>
+  name.startsWith('real-node/'),
+);
 
 export function testPath(name: string): string {
   return `test/src/${name}.test.ts`;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { NIGHTLY_FILES, testPath } from './nightly-files.ts';
+import { NIGHTLY_FILES, REAL_NODE_FILES, testPath } from './nightly-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -22,9 +22,8 @@ test('the nightly workflow runs each part of bin/nightly, except those that need
 });
 
 test('bin/nightly selects each test that needs a real node', () => {
-  const files = Object.keys(NIGHTLY_FILES).filter((name) => name.startsWith('real-node/'));
   const selected = capture(listParts(), / (real-node\/\S+)/g).map((filter) => `${filter}.e2e`);
-  expect(selected.toSorted()).toEqual(files.toSorted());
+  expect(selected.toSorted()).toEqual(REAL_NODE_FILES.toSorted());
 });
 
 test.each([
