@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { needsOf } from './test-needs.ts';
+import { needsOf, parseFileList } from './test-needs.ts';
 
 it('fetches nothing for a test of pure functions', () => {
   expect(needsOf(['packages/core/src/formats/bolt/damage.test.ts'])).toEqual([]);
@@ -17,4 +17,9 @@ it('fetches servers for each test with real servers', () => {
 
 it('fetches one version of the servers, and nothing else, for the quick tier', () => {
   expect(needsOf(['test/src/restore/restore.quick.test.ts', 'tools/test/test-needs.test.ts'])).toEqual(['server']);
+});
+
+it('fetches the programs of a real node for a file that vitest lists under the project real-node', () => {
+  const tests = parseFileList('[real-node] test/src/real-node/chart.e2e.test.ts\n');
+  expect(needsOf(tests)).toContain('kubelet');
 });

@@ -52,8 +52,9 @@ function collect(path: string, texts: Map<string, string>): void {
   }
 }
 
-if (import.meta.main) {
-  const list = readFileSync(0, 'utf8');
-  const tests = list.split('\n').flatMap((line) => /^(?:\[\w+\] )?(\S.*\.test\.ts)$/.exec(line.trim())?.[1] ?? []);
-  console.log(needsOf(tests).join('\n'));
+/** Returns the paths in the output of `vitest list --filesOnly`, which puts the name of the project in brackets before each path. */
+export function parseFileList(list: string): string[] {
+  return list.split('\n').flatMap((line) => /^(?:\[[^\]]+\] )?(\S.*\.test\.ts)$/.exec(line.trim())?.[1] ?? []);
 }
+
+if (import.meta.main) console.log(needsOf(parseFileList(readFileSync(0, 'utf8'))).join('\n'));
