@@ -51,30 +51,25 @@ describe('withPinnedTargets', () => {
     const enough = new AbortController();
     const swapper = (async () => {
       for (let turn = 0; !enough.signal.aborted; turn++) {
-        rmSync(way, { recursive: true, force: true });
         try {
+          rmSync(way, { recursive: true, force: true });
           if (turn % 2 === 0) symlinkSync(dir.file('outside'), way);
           else mkdirSync(way);
         } catch {
-          // The other side was faster.
+          // The restore created the directory, or a file in it, at the same time.
         }
         await new Promise((resolve) => setImmediate(resolve));
       }
     })();
-    let outcomes = 0;
     for (let attempt = 0; attempt < 400; attempt++) {
       const work = withPinnedTargets(target(join(way, 'x')), [root], async ([pinned]) => {
         await writeFile(join(pinned!.dataDir, `db${attempt}`), 'x');
       });
-      // Refused, or vanished under its hands: anything but a file outside.
-      await work.then(
-        () => outcomes++,
-        () => outcomes++,
-      );
+      // The restore may be refused, or may lose its directory. Only a file outside the root is a fault.
+      await work.catch(() => undefined);
     }
     enough.abort();
     await swapper;
-    expect(outcomes).toBe(400);
     expect(readdirSync(dir.file('outside'))).toEqual([]);
   });
 
