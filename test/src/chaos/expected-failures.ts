@@ -27,6 +27,14 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'belongs to such an object vanishes again, sometimes only after undelete has read it back. The command ' +
       'warns of that and ends with 8. A guess could undo a deletion that was wanted.',
   },
+  'encrypted-object-in-foreground-deletion': {
+    drill: 'kubernetes',
+    round: /"accident":"foreground".*"keys":"none".*"exitCode":8/,
+    finding: /\/(?:web|password|main|owned-\d+) is (?:left out without need: vanished|not named, and it is missing)$/,
+    reason:
+      'Encryption hides that the last version of the object has a deletionTimestamp, so Kubernetes deletes it again. ' +
+      'undelete ends with 8, and a key or an earlier time gets it back. A guess could restore outdated content.',
+  },
   'second-alarm-for-hidden-claim': {
     drill: 'kubernetes',
     round: /"hasPlainVolumes":false/,

@@ -66,19 +66,9 @@ export const ACCIDENTS = {
     },
   },
   /** One object, with all that it owns. */
-  object: {
-    happen: async ({ world, shop, random }) => {
-      const [kind, name] = random.pick([
-        [DEPLOYMENT, 'web'],
-        [DEPLOYMENT, 'web'],
-        [SECRET, 'password'],
-        [{ apiVersion: 'drill.example/v1', kind: 'Widget', plural: 'widgets' }, 'main'],
-      ] as const);
-      const propagationPolicy = random.pick(['Background', 'Foreground']);
-      await world.kubernetes.call('DELETE', shop.pathOf(kind, name), { propagationPolicy });
-      return ['--namespace', shop.namespace, '--kind', kind.plural, '--object-name', name];
-    },
-  },
+  object: { happen: (scene) => deleteObject(scene, 'Background') },
+  /** The API server sets a deletionTimestamp first, as for `kubectl delete --cascade=foreground`. */
+  foreground: { happen: (scene) => deleteObject(scene, 'Foreground') },
   definition: {
     happen: async ({ world }) => {
       await world.kubernetes.call('DELETE', `${DEFINITIONS}/widgets.drill.example`);
@@ -118,3 +108,17 @@ export const ACCIDENTS = {
 } as const satisfies Record<string, Accident>;
 
 export type AccidentName = keyof typeof ACCIDENTS;
+
+async function deleteObject(
+  { world, shop, random }: Scene,
+  propagationPolicy: 'Background' | 'Foreground',
+): Promise<string[]> {
+  const [kind, name] = random.pick([
+    [DEPLOYMENT, 'web'],
+    [DEPLOYMENT, 'web'],
+    [SECRET, 'password'],
+    [{ apiVersion: 'drill.example/v1', kind: 'Widget', plural: 'widgets' }, 'main'],
+  ] as const);
+  await world.kubernetes.call('DELETE', shop.pathOf(kind, name), { propagationPolicy });
+  return ['--namespace', shop.namespace, '--kind', kind.plural, '--object-name', name];
+}
