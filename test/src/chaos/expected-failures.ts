@@ -43,6 +43,14 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'An encrypted claim shows its deletion only when its last pod has stopped, so it gets an alarm of its own. ' +
       'The first alarm could not name the claim, so without the second nobody would learn that a disk may be lost.',
   },
+  'second-alarm-of-higher-severity': {
+    drill: 'kubernetes',
+    round: /"application":/,
+    finding: /^one accident raised 2 alarms: \[\{.*"weight":2,.*\},\{"id":.*"weight":0,/,
+    reason:
+      'A delta can end in the middle of an accident. If the first part has raised an alarm of the lowest severity, the ' +
+      'rest gets an alarm of its own. Otherwise no notification would report the deletion of a disk.',
+  },
   'alarm-beyond-hourly-limit': {
     drill: 'kubernetes',
     round: /"application":"late-kustomization"/,
