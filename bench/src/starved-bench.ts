@@ -29,7 +29,7 @@ const { values } = parseArgs({
 const CATCH_UP_SECONDS_MAX = 900;
 /** Each poll reads the position of every cluster from NATS, so a large fleet is polled less often. */
 const POLL_MS = Math.max(1_000, 10 * Number(values.clusters));
-const BLAMES_ETCD = /ETCD_(?:TIMEOUT|UNREACHABLE)|No etcd member|watch broke/;
+const BLAMES_ETCD = /ETCD_(?:TIMEOUT|UNREACHABLE)|No etcd endpoint responds|watch broke/;
 const BLAMES_STORE = /STORE_|store.* (?:not answer|not respond|not be reached|unreachable)/i;
 
 const [clusters, outageSeconds] = [Number(values.clusters), Number(values['outage-seconds'])];

@@ -101,12 +101,13 @@ for (const { kind, start, states, flaps, restores } of SUITES) {
       test.for(flaps ? ['a flapping quorum'] : [])('on %s', LONG, async (_, { expect }) => {
         const startMs = Date.now();
         const { production } = installation;
-        // This is a known limitation. A daemon whose own member is killed needs a few seconds to find the surviving member. An alert in
-        // those seconds says that no member responds, with the same severity and the same command.
+        // A daemon whose own member is killed needs a few seconds to switch to the surviving member. Until then it knows only that its
+        // endpoint is down, so an alert in those seconds must not make a claim about all members.
         const losesOwnMember = kind === 'daemons' && production.host('active') !== production.hosts[0];
         await flapQuorum(installation);
         const [message] = messagesOf(installation, startMs);
         expect(message?.problem?.id).toMatch(losesOwnMember ? /quorum|etcd-unreachable/ : /quorum/);
+        expect(message!.text).not.toMatch(/no etcd member/i);
         process.stdout.write(`${kind}, a flapping quorum, after ${message!.atMs - startMs} ms:\n${message!.text}\n`);
         await eventually(() => sent(startMs).length > 1, WAIT);
         expect(sent(startMs)).toEqual(['open', 'ended'].map((state) => `${message!.problem!.id} ${state}`));

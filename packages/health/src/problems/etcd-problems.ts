@@ -117,8 +117,8 @@ export const ETCD_PROBLEMS = {
     page: QUORUM_PAGE,
     describe: () => ({
       message: {
-        en: 'No etcd member responds, so changes are not being backed up.',
-        zh: 'etcd 没有任何成员响应，因此无法备份变更。',
+        en: 'No etcd endpoint responds, so changes are not being backed up.',
+        zh: 'etcd 的 endpoint 均无响应，因此无法备份变更。',
       },
       advice: {
         en: `Check the endpoints, the network and whether etcd is running. If the members are permanently lost, rebuild the cluster ${WITH_SSH.en}:`,
