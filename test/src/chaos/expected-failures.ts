@@ -29,7 +29,7 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   },
   'encrypted-object-in-foreground-deletion': {
     drill: 'kubernetes',
-    round: /"accident":"foreground".*"keys":"none".*"exitCode":8/,
+    round: /"accident":"foreground".*"exitCode":8.*"isKeyMissing":true/,
     finding: /\/(?:web|password|main|owned-\d+) is (?:left out without need: vanished|not named, and it is missing)$/,
     reason:
       'Encryption hides that the last version of the object has a deletionTimestamp, so Kubernetes deletes it again. ' +

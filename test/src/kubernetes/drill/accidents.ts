@@ -5,7 +5,7 @@ import type { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { PATIENCE, type ClusterState } from './cluster-state.ts';
 import type { DrillWorld } from './drill-world.ts';
-import { CONFIG_MAP, DEFINITIONS, DEPLOYMENT, SECRET, type Shop } from './shop.ts';
+import { CONFIG_MAP, DEFINITIONS, DEPLOYMENT, SECRET, WIDGET, type Shop } from './shop.ts';
 
 /** Longer than the pauses within one deletion. */
 const HOOK_MS = 5_000;
@@ -117,7 +117,7 @@ async function deleteObject(
     [DEPLOYMENT, 'web'],
     [DEPLOYMENT, 'web'],
     [SECRET, 'password'],
-    [{ apiVersion: 'drill.example/v1', kind: 'Widget', plural: 'widgets' }, 'main'],
+    [WIDGET, 'main'],
   ] as const);
   await world.kubernetes.call('DELETE', shop.pathOf(kind, name), { propagationPolicy });
   return ['--namespace', shop.namespace, '--kind', kind.plural, '--object-name', name];

@@ -40,6 +40,8 @@ export interface RoundReport {
   isReleaseUnknown: boolean;
   /** The report leaves an object out because encryption hides whether it was a dependent. */
   isOwnerUnknown: boolean;
+  /** Some objects are encrypted with a key that undelete was not given. */
+  isKeyMissing: boolean;
   faults: string[];
   output: string;
 }
@@ -74,9 +76,10 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
   const damaged = await listCluster(world.kubernetes);
 
   const result = await undo(world, accident, [...flags, ...keyFlags]);
-  const excuses = [...(accident.excuses ?? []), ...(lacksKeys(world, round) ? KEY_EXCUSES : [])];
+  const isKeyMissing = lacksKeys(world, round);
+  const excuses = [...(accident.excuses ?? []), ...(isKeyMissing ? KEY_EXCUSES : [])];
   // Dependents of an owner that was made anew stay out, or vanish again if they are encrypted.
-  if (round.accident === 'recreated') excuses.push('no-owner', ...(lacksKeys(world, round) ? ['vanished'] : []));
+  if (round.accident === 'recreated') excuses.push('no-owner', ...(isKeyMissing ? ['vanished'] : []));
   let faults: string[] = [];
   const isClean = async (): Promise<boolean> => {
     const states = { before, damaged, after: await world.settle() };
@@ -92,6 +95,7 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
     exitCode: result.exitCode,
     isReleaseUnknown: result.stdout.includes('release-unknown'),
     isOwnerUnknown: result.stdout.includes('owner-unknown'),
+    isKeyMissing,
     faults,
     output: `undelete ${flags.join(' ')} said:\n${result.stdout.replaceAll(/\s+/g, ' ')}\n${result.stderr}`,
   };

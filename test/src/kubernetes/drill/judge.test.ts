@@ -22,3 +22,15 @@ test.for([
   const faults = faultsOfUndelete({ before, damaged: new Map(), after: new Map() }, result as never, ['owner-unknown']);
   expect(new Tally('kubernetes').count(ROUND, faults).split(' ')[0]).toBe(verdict);
 });
+
+test.for([
+  [true, 'expected'],
+  [false, 'failed'],
+] as const)(
+  'an object that vanishes after a foreground deletion, with isKeyMissing %s, counts as %s',
+  ([isKeyMissing, verdict]) => {
+    const round = JSON.stringify({ accident: 'foreground', keys: 'none', exitCode: 8, isKeyMissing });
+    const fault = '/api/v1/namespaces/shop-1/secrets/password is left out without need: vanished';
+    expect(new Tally('kubernetes').count(round, [fault]).split(' ')[0]).toBe(verdict);
+  },
+);

@@ -17,7 +17,7 @@ const kindOf = (apiVersion: string, kind: string, plural = `${kind.toLowerCase()
   kind,
   plural,
 });
-const WIDGET = kindOf('drill.example/v1', 'Widget');
+export const WIDGET = kindOf('drill.example/v1', 'Widget');
 /** The second has the name of a built-in kind that is never restored. */
 export const CUSTOM_KINDS = [WIDGET, kindOf('drill.example/v1', 'Address', 'ipaddresses')] as const;
 export const CONFIG_MAP = kindOf('v1', 'ConfigMap');
