@@ -5,7 +5,7 @@ import { eventually, freePorts, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { missingProduction, startProduction, untilRestorable } from '../fixture/index.ts';
 import { commandIn, Operator } from '../members/operator.ts';
-import { expectHealthy } from '../observe/expect-healthy.ts';
+import { expectHealthy, scrape } from '../observe/expect-healthy.ts';
 import { expectStep, runPrintedCommands } from '../recover/printed-commands.ts';
 import { besideMember, runInit } from './init-machines.ts';
 
@@ -35,7 +35,12 @@ test(
     const [second, { shell: survivor, daemon: third }] = [await setUp(1, withKey), await setUp(2, withKey)];
     const desk = production.newSeat('desk');
     expect(await runInit(production, desk, ['--role', 'workstation', ...withKey])).toMatchObject({ exitCode: 0 });
-    await hosts[2].keys.put('/shop/cart', 'three apples');
+    const revision = await hosts[2].keys.put('/shop/cart', 'three apples');
+    await eventually(async () =>
+      (await scrape(first.daemon)).some(
+        ({ name, value }) => name === 'etcdops_watcher_captured_revision' && value >= revision,
+      ),
+    );
     const before = await hosts[2].keys.values();
 
     await Promise.all([first.daemon.stop('SIGKILL'), second.daemon.stop('SIGKILL')]);
@@ -72,6 +77,12 @@ test(
       daemons.use(shell.start(['snapshot', '--http', '127.0.0.1:0'])),
     );
     await untilRestorable(production.store, 'etcd', await hosts[0].keys.put('/shop/cart', 'four apples'));
-    await expectHealthy({ targets: [third, ...returned], run: (words) => survivor.run(words) });
+    // The first daemon was killed with a captured change, which the recovery backed up in a full snapshot. Unless the daemon had just
+    // uploaded that change, no delta confirms it, so the daemon keeps its copy and says so (docs/operations/faults.md).
+    await expectHealthy({
+      targets: [third, ...returned],
+      run: (words) => survivor.run(words),
+      justified: ['nats-set-aside'],
+    });
   },
 );
