@@ -7,6 +7,8 @@ import { missingPrometheus } from './prometheus.ts';
 
 /** A repository with a problem is read again within a minute. */
 const WAIT = { timeoutMs: 90_000, intervalMs: 500 };
+/** How long after a fork the alert EtcdOpsFork can fire. */
+const FORK_ALERT_SECONDS = 3_600;
 /** These depend on the machine of the test, and not on what has happened to the cluster. */
 const OF_THE_MACHINE = ['EtcdOpsSpoolShort'];
 
@@ -94,6 +96,7 @@ function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
     // The task that records etcd's hashes waits a minute for a compaction, and is due at any time of the day.
     .filter(({ labels, value }) => value > 0 && labels !== 'kind="witness"')
     .map(({ name, labels }) => `${name}{${labels}}`);
+  lines.push(...pages.flatMap(unexplainedForks));
   if (clusters.size === 0) lines.push('No target has a scheduler');
   for (const cluster of clusters) {
     if (highest('invariant', `${cluster},id="history"`) === 0) lines.push(`${cluster}: the backups are not current`);
@@ -107,4 +110,17 @@ function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
     if (owners.length > 1) lines.push(`${cluster}: ${owners.length} watchers own the cluster`);
   }
   return lines;
+}
+
+/**
+ * A fork is known to be a restore only after the repository has been read again. The alert waits five minutes for that, but here it is
+ * evaluated as if the scraped values lasted.
+ */
+function unexplainedForks(page: readonly Sample[]): string[] {
+  const restored = page.filter(({ name, value }) => name === 'etcdops_timeline_restored' && value === 1);
+  return page
+    .filter(({ name, labels }) => name === 'etcdops_last_start_timestamp_seconds' && labels.includes('cause="fork"'))
+    .filter(({ value }) => Date.now() / 1_000 - value < FORK_ALERT_SECONDS)
+    .filter((fork) => !restored.some(({ labels }) => fork.labels.includes(labels)))
+    .map(({ labels }) => `EtcdOpsFork{${labels}}`);
 }
