@@ -34,7 +34,7 @@ export interface HardLoadOptions {
   seed?: number;
   /** Default 500; a transaction counts as one. */
   operations?: number;
-  /** Parallel writers; default 4. With 1, the load is reproducible. */
+  /** Parallel writers; default 4. The seed fixes the operations. Their order in etcd is fixed only with one writer. */
   writers?: number;
   /** Largest value; default 1.4 MB, just below etcd's request limit. */
   valueBytesMax?: number;
@@ -91,16 +91,18 @@ export async function hardLoad(options: HardLoadOptions): Promise<HardLoadReport
   let started = 0;
   let serial = 0;
   const shared = { client, leases: [], shortLeases: [], compactions: report.compactions, serial: () => ++serial };
-  const writer = async (index: number) => {
-    const context: HardLoadContext = { ...shared, random: new Random(seed * 1_000 + index), valueBytesMax, txnOpsMax };
+  const seeds = new Random(seed);
+  const writer = async () => {
     while (started < operations) {
       signal?.throwIfAborted();
-      const kind = kinds[started++] ?? context.random.pick(weighted);
-      await run(kind, context, report);
+      // Each operation has its own generator, so that its kind and size do not depend on which writer is free first.
+      const random = new Random(seeds.integer(0, 2 ** 32 - 1));
+      const kind = kinds[started++] ?? random.pick(weighted);
+      await run(kind, { ...shared, random, valueBytesMax, txnOpsMax }, report);
     }
   };
   try {
-    await Promise.all(Array.from({ length: writers }, (_, index) => writer(index)));
+    await Promise.all(Array.from({ length: writers }, writer));
     const { header } = await client.kv.range({ key: Buffer.of(0), count_only: true });
     report.revision = Number(header.revision);
     report.leases = shared.leases.map(BigInt);
