@@ -15,6 +15,13 @@ test('bin/nightly has each drill of bin/chaos', () => {
   expect(capture(listParts(), /bin\/chaos (\w+)/g)).toEqual(expect.arrayContaining(drills));
 });
 
+test.each(['--help', '-h', 'pairs --help'])('bin/chaos %s describes the drills and starts none', (words) => {
+  const help = execFileSync(join(ROOT, 'bin', 'chaos'), words.split(' '), { encoding: 'utf8' });
+  expect(capture(help, /^bin\/chaos (\w+)/gm)).toEqual(
+    expect.arrayContaining(capture(listParts(), /bin\/chaos (\w+)/g)),
+  );
+});
+
 test('the nightly workflow runs each part of bin/nightly, except those that need a real node', () => {
   const workflow = read('.github/workflows/nightly.yml');
   const parts = capture(listParts(), /^(\S+) +(?!.*real-node\/)/gm);
