@@ -17,6 +17,7 @@ export {
   describeError,
   EtcdOpsError,
   isEtcdOpsError,
+  isStoreOutage,
   orError,
   type FailureFacts,
   type SpecificCode,

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, monotonicMs, stretched } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, isStoreOutage, monotonicMs, stretched } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 
 export interface BreakerOptions {
@@ -24,11 +24,6 @@ const FAILED_PROBES_MIN = 2;
 const PROBE_PAUSE_MS_MAX = 4_000;
 /** Probing stops when no task has needed the store for this long, for example because no cluster uses the store any more. */
 const UNUSED_MS = 120_000;
-
-/** Returns whether an error means that the whole store is unavailable. A rejection, such as for wrong credentials, is not an outage. */
-export function isOutage(error: unknown): error is EtcdOpsError {
-  return isEtcdOpsError(error, 'STORE_UNREACHABLE') || isEtcdOpsError(error, 'STORE_BUSY');
-}
 
 /**
  * The circuit breaker of one store. While it is open, tasks that need the store wait instead of failing.
@@ -75,7 +70,7 @@ export class StoreBreaker {
     if (!this.#isWatching) void this.#watch();
     return (error) => {
       this.#inFlight--;
-      if (isOutage(error)) this.#hasLastFailed = true;
+      if (isStoreOutage(error)) this.#hasLastFailed = true;
       else if (!isEtcdOpsError(error, 'CANCELLED')) this.#noteAnswer();
     };
   }
@@ -128,7 +123,7 @@ export class StoreBreaker {
       () => undefined,
       (error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-        return isOutage(error) ? error : undefined;
+        return isStoreOutage(error) ? error : undefined;
       },
     );
     for (let ticks = 0; ; ticks++) {

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { clusterRecordKey, EtcdOpsError, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { clusterRecordKey, EtcdOpsError, isStoreOutage, storePlace, type ObjectStore } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
-import { isOutage, StoreBreaker } from './store-breaker.ts';
+import { StoreBreaker } from './store-breaker.ts';
 
 type StoreSpec = ClusterSpec['store'];
 
@@ -56,7 +56,7 @@ export class StoreBreakers implements Disposable {
         );
         await opened.stat(clusterRecordKey(cluster)).catch((error: unknown) => {
           // This error is shown for every cluster in the store, so it must not name an object of one particular cluster.
-          if (isOutage(error)) {
+          if (isStoreOutage(error)) {
             throw new EtcdOpsError(error.code === 'STORE_BUSY' ? error.code : 'STORE_UNREACHABLE', {
               message: `${store} is unavailable`,
               cause: error.cause,

@@ -1,7 +1,7 @@
 import { failureOf, type ClusterSpec, type Obstacle, type Task } from '@etcd-ops/bus';
-import { monotonicMs } from '@etcd-ops/core';
+import { isStoreOutage, monotonicMs } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
-import { isOutage, type StoreBreaker } from './store-breaker.ts';
+import type { StoreBreaker } from './store-breaker.ts';
 import { bucketName } from './store-breakers.ts';
 import { WriterWait } from './writer-wait.ts';
 
@@ -45,7 +45,7 @@ export class TaskStores {
   }
 
   async confirmOutage(task: Task, error: unknown): Promise<boolean> {
-    if (!isOutage(error)) return false;
+    if (!isStoreOutage(error)) return false;
     const breakers = this.#storesOf(task).flatMap((spec): StoreBreaker | [] => this.#context.breakers.find(spec) ?? []);
     return (await Promise.all(breakers.map((breaker) => breaker.confirmOutage()))).includes(true);
   }

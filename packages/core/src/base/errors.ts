@@ -140,6 +140,11 @@ export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdO
   return error instanceof EtcdOpsError && (code === undefined || error.code === code);
 }
 
+/** Returns whether an error means that the whole store is unavailable. A rejection, such as for wrong credentials, is not an outage. */
+export function isStoreOutage(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error, 'STORE_UNREACHABLE') || isEtcdOpsError(error, 'STORE_BUSY');
+}
+
 /** Runs work, and returns an operational error as a value. Only cancellation and bugs are thrown. */
 export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
   try {

@@ -10,6 +10,7 @@
 // The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that protects backups from
 // deletion (pins and holds) MUST list the store directly.
 import { collect } from '../../base/collect.ts';
+import { isStoreOutage, type EtcdOpsError } from '../../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { Semaphore } from '../../base/semaphore.ts';
 import { witnessPrefix } from '../keys/evidence-key.ts';
@@ -92,6 +93,8 @@ export class ListingCache {
   /** When the last listing of each part began, by the monotonic clock. */
   readonly #listedMs = new Map<Part | 'whole' | 'chain', number>();
   #records = new Map<string, string>();
+  /** The error of the last refresh that failed because the store was unavailable. */
+  #outage: EtcdOpsError | undefined;
   #expiredMs = -Infinity;
   #objects = Infinity;
   #timeline = 0;
@@ -140,6 +143,7 @@ export class ListingCache {
    */
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
+    const earlierOutage = this.#outage;
     using _turn = await this.#turn.take(signal);
     const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#lastMs(part) >= ageMs;
     const due = PARTS.filter((part) => isOlder(part, ages[part] ?? ages.others));
@@ -148,8 +152,16 @@ export class ListingCache {
       isOlder('whole', ages.whole) ||
       (due.length > 0 && (this.isCheap || this.#timeline === 0)) ||
       (due.includes('mark') && isOlder('mark', MARK_LIFE_MS));
-    if (!needsWhole) await settleAll(due.map((part) => this.#listPart(part, signal)));
-    if (needsWhole || this.isWholeDue) await this.#listWhole(signal);
+    if (!needsWhole && due.length === 0) return this.#asStore();
+    // A listing retries for many seconds before it fails. If each waiting caller repeated it, the last one would wait for minutes.
+    if (this.#outage !== undefined && this.#outage !== earlierOutage) throw this.#outage;
+    try {
+      if (!needsWhole) await settleAll(due.map((part) => this.#listPart(part, signal)));
+      if (needsWhole || this.isWholeDue) await this.#listWhole(signal);
+    } catch (error) {
+      if (isStoreOutage(error)) this.#outage = error;
+      throw error;
+    }
     return this.#asStore();
   }
 
