@@ -48,6 +48,18 @@ test('an abandoned task counts only as a failure', async () => {
   ]);
 });
 
+test('a delta task that had nothing to upload keeps the revision and the size of the last delta', async () => {
+  const finishedAt = '2026-11-20T06:01:00Z';
+  const empty = result('delta', { objects: 0, bytes: 0, revision: 0 }, { finishedAt });
+  expect(await after(result('delta', { objects: 1, bytes: 10, revision: 12 }), empty)).toEqual(
+    expect.arrayContaining([
+      `etcdops_last_success_timestamp_seconds{cluster="prod",kind="delta"} ${AT + 60}`,
+      'etcdops_last_bytes{cluster="prod",kind="delta"} 10',
+      'etcdops_last_revision{cluster="prod",kind="delta"} 12',
+    ]),
+  );
+});
+
 test('a delta counts the histories that began, a verification its chains', async () => {
   const starts = [{ cause: 'fork', timeline: 2, revision: 9 }, { cause: 'of tomorrow' }, 7];
   const delta = result('delta', { bytes: 10, revision: 12, starts });

@@ -20,7 +20,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   metrics.success.set({ cluster, kind }, atSeconds);
   metrics.seconds.set({ cluster, kind }, Math.max(0, atSeconds - Date.parse(result.startedAt) / 1_000));
   const stored = STORED_KINDS.find((one) => one === kind);
-  if (stored !== undefined) {
+  // A delta task that had nothing to upload reports the revision 0.
+  if (stored !== undefined && summary['revision'] !== 0) {
     const [bytes, revision] = [numberOf(summary['bytes']), numberOf(summary['revision'])];
     if (bytes !== undefined) metrics.bytes.set({ cluster, kind: stored }, bytes);
     if (revision !== undefined) metrics.revision.set({ cluster, kind: stored }, revision);

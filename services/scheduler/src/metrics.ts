@@ -77,7 +77,7 @@ function historyMetrics(metrics: Metrics) {
   const gauges = {
     success: metrics.gauge({
       name: 'last_success_timestamp_seconds',
-      help: 'Time of the most recent successful task, not counting tasks that had nothing to do.',
+      help: 'Time of the most recent successful task. A task that had nothing to do counts only if the task before it failed.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
       zeros: 'expected',
     }),

@@ -628,6 +628,24 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect((await history(bus)).map(({ cluster }) => cluster)).toEqual(['a']);
   });
 
+  test('the first success after a failure is in the history, even if it had nothing to do', async (context) => {
+    const { bus, work } = await setUp(context);
+    work({
+      async handler({ id }) {
+        if (id === 'denied') throw new EtcdOpsError('STORE_DENIED', { message: 'The key was rotated' });
+        return { changed: false };
+      },
+    });
+    for (const id of ['before', 'denied', 'recovered', 'after']) {
+      await dispatchTask(bus, gcTask('a', { id }));
+      await eventually(async () => (await queued(bus)) === 0);
+    }
+    expect(await history(bus)).toMatchObject([
+      { taskId: 'denied', ok: false },
+      { taskId: 'recovered', ok: true },
+    ]);
+  });
+
   test.for([
     { atWork: false, polled: false, indexed: false },
     { atWork: false, polled: true, indexed: false },

@@ -20,7 +20,7 @@ export interface TaskContext {
 export interface TaskOutcome {
   /** Details for the task history, such as keys, revisions and bytes. They must be serializable as JSON. */
   summary?: Record<string, unknown>;
-  /** False when there was nothing to do: such a task adds no entry to the task history. */
+  /** False when there was nothing to do: such a task adds no entry to the task history, unless the task before it failed. */
   changed?: boolean;
   /**
    * If the handler finds that the work was already done, this is the time at which it was done. This time is recorded instead of the

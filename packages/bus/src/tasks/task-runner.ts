@@ -336,7 +336,9 @@ export class TaskRunner<K extends Task['kind']> {
     const { attempt, startedMs, finishedMs, durationMs, outcome } = done;
     const { summary = {}, changed = true, doneAtMs } = outcome;
     const finishedAt = new Date(doneAtMs ?? finishedMs).toISOString();
-    if (changed) {
+    // The metrics are computed from the history. Without an entry for the first success after a failure, the failure would remain the
+    // newest entry, and its alert would fire until a task has something to change.
+    if (changed || before?.value.ok === false) {
       const startedAt = new Date(doneAtMs ?? startedMs).toISOString();
       await this.#records.recordResult(
         { ...this.#resultBase(task), startedAt, finishedAt, attempt, ok: true, summary },

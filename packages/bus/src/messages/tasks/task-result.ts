@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** An entry of the task history. It records what a task changed, or that the task failed permanently. */
+/** An entry of the task history. It records what a task changed, a permanent failure, or the first success after such a failure. */
 export const taskResultSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,
