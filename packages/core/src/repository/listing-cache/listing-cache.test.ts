@@ -28,6 +28,26 @@ test.each(['STORE_UNREACHABLE', 'STORE_BUSY'] as const)(
   },
 );
 
+const OTHER_CALLS = {
+  probe: (cache: ListingCache) => cache.probe([], undefined, new AbortController().signal),
+  listFrom: (cache: ListingCache) => cache.listFrom({ timeline: 1, first: 1 }),
+};
+
+test.each(['probe', 'listFrom'] as const)('%s and view share an outage, whichever of them finds it', async (name) => {
+  const store = faultyStore(new MemoryStore());
+  const cache = new ListingCache(store, 'shop');
+  await cache.view(FRESH);
+  const [view, other] = [() => cache.view(FRESH), () => OTHER_CALLS[name](cache)];
+  for (const calls of [
+    [view, other],
+    [other, view],
+  ]) {
+    failOnce(store, 'STORE_UNREACHABLE');
+    expect(await outcomesOf(calls.map((call) => call()))).toEqual(['STORE_UNREACHABLE', 'STORE_UNREACHABLE']);
+  }
+  expect(await outcomesOf([other(), view()])).toEqual(['listed', 'listed']);
+});
+
 test.each(['CANCELLED', 'STORE_DENIED'] as const)('%s fails only the caller whose listing it ended', async (code) => {
   const store = faultyStore(new MemoryStore());
   const cache = new ListingCache(store, 'shop');

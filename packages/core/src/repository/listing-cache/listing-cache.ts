@@ -10,9 +10,7 @@
 // The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that protects backups from
 // deletion (pins and holds) MUST list the store directly.
 import { collect } from '../../base/collect.ts';
-import { isStoreOutage, type EtcdOpsError } from '../../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
-import { Semaphore } from '../../base/semaphore.ts';
 import { witnessPrefix } from '../keys/evidence-key.ts';
 import { noticesPrefix } from '../keys/notices-key.ts';
 import {
@@ -23,6 +21,7 @@ import {
   timelineRecordKey,
 } from '../keys/object-key.ts';
 import { compareListings } from './compare-listings.ts';
+import { ListingTurns } from './listing-turns.ts';
 import { pack, PackedNames, unpack } from './packed-names.ts';
 
 /**
@@ -87,14 +86,11 @@ export async function withFreshEnd(store: ObjectStore, cluster: string, signal?:
 export class ListingCache {
   readonly #store: ObjectStore;
   readonly #cluster: string;
-  /** Lets only one caller list at a time, so that an older listing never replaces a newer one. */
-  readonly #turn = new Semaphore(1);
+  readonly #turns = new ListingTurns();
   readonly #folders = new Map<string, PackedNames>();
   /** When the last listing of each part began, by the monotonic clock. */
   readonly #listedMs = new Map<Part | 'whole' | 'chain', number>();
   #records = new Map<string, string>();
-  /** The error of the last refresh that failed because the store was unavailable. */
-  #outage: EtcdOpsError | undefined;
   #expiredMs = -Infinity;
   #objects = Infinity;
   #timeline = 0;
@@ -143,8 +139,7 @@ export class ListingCache {
    */
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
-    const earlierOutage = this.#outage;
-    using _turn = await this.#turn.take(signal);
+    using turn = await this.#turns.take(signal);
     const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#lastMs(part) >= ageMs;
     const due = PARTS.filter((part) => isOlder(part, ages[part] ?? ages.others));
     const needsWhole =
@@ -153,23 +148,20 @@ export class ListingCache {
       (due.length > 0 && (this.isCheap || this.#timeline === 0)) ||
       (due.includes('mark') && isOlder('mark', MARK_LIFE_MS));
     if (!needsWhole && due.length === 0) return this.#asStore();
-    // A listing retries for many seconds before it fails. If each waiting caller repeated it, the last one would wait for minutes.
-    if (this.#outage !== undefined && this.#outage !== earlierOutage) throw this.#outage;
-    try {
+    await turn.run(async () => {
       if (!needsWhole) await settleAll(due.map((part) => this.#listPart(part, signal)));
       if (needsWhole || this.isWholeDue) await this.#listWhole(signal);
-    } catch (error) {
-      if (isStoreOutage(error)) this.#outage = error;
-      throw error;
-    }
+    });
     return this.#asStore();
   }
 
   /** Lists the deltas, lease objects and deletion summaries of one backup history (timeline) again, starting at the revision `first`. */
   async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
-    using _turn = await this.#turn.take(signal);
+    using turn = await this.#turns.take(signal);
     const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
-    await settleAll(folders.map((folder) => this.#listFolder(folder, this.#startOf(folder, first), signal)));
+    await turn.run(() =>
+      settleAll(folders.map((folder) => this.#listFolder(folder, this.#startOf(folder, first), signal))),
+    );
   }
 
   /**
@@ -178,10 +170,12 @@ export class ListingCache {
    * changes.
    */
   async probe(keys: readonly string[], deltasFrom: number | undefined, signal: AbortSignal): Promise<void> {
-    using _turn = await this.#turn.take(signal);
-    if (this.#isSmall) return await this.#listWhole(signal);
-    const listing = deltasFrom === undefined ? [] : [this.#listChain(deltasFrom, signal)];
-    await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
+    using turn = await this.#turns.take(signal);
+    await turn.run(async () => {
+      if (this.#isSmall) return await this.#listWhole(signal);
+      const listing = deltasFrom === undefined ? [] : [this.#listChain(deltasFrom, signal)];
+      await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
+    });
   }
 
   /** Returns the last revision in the cached deltas of one backup history (timeline), or 0 if there are none. */
