@@ -18,6 +18,7 @@ export {
   EtcdOpsError,
   isEtcdOpsError,
   isStoreOutage,
+  isStoreOutageCode,
   orError,
   type FailureFacts,
   type SpecificCode,

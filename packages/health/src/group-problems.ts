@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { ClusterReport, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
-import { renderOn } from '@etcd-ops/core';
+import { isStoreOutageCode, renderOn } from '@etcd-ops/core';
 import { formatCount, type Language } from '@etcd-ops/texts';
 import { adviceWithLead } from './problems/problem-kind.ts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
-import { isStoreOutage } from './report/store-outages.ts';
 
 type Stores = Partial<Pick<ClusterReport, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
 
@@ -25,7 +24,7 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   const store = /^(?:STORE_|REPOSITORY_GONE)/.test(code) ? failedStore({ ...failure, code }, stores) : undefined;
   if (store !== undefined) {
     const { bucket, server } = store;
-    if (isStoreOutage({ code })) return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
+    if (isStoreOutageCode(code)) return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
     const name = server === undefined ? bucket : `${bucket} (${server})`;
     return { key: `store/${name}/${code}`, isOneCause: true, store: name };
   }

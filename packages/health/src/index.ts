@@ -43,7 +43,7 @@ export {
 } from './report/cluster-report.ts';
 export { clusterState } from './report/cluster-state.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
-export { isStoreOutage, locateStore, serverOf, withStoreOutages } from './report/store-outages.ts';
+export { locateStore, serverOf, withStoreOutages } from './report/store-outages.ts';
 export {
   describedProblemSchema,
   describeProblem,

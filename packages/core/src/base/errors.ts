@@ -140,9 +140,13 @@ export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdO
   return error instanceof EtcdOpsError && (code === undefined || error.code === code);
 }
 
-/** Returns whether an error means that the whole store is unavailable. A rejection, such as for wrong credentials, is not an outage. */
+/** Returns whether an error code means that the store's server is unavailable. A rejection, such as for wrong credentials, is no outage. */
+export function isStoreOutageCode(code: string): boolean {
+  return code === 'STORE_UNREACHABLE' || code === 'STORE_BUSY';
+}
+
 export function isStoreOutage(error: unknown): error is EtcdOpsError {
-  return isEtcdOpsError(error, 'STORE_UNREACHABLE') || isEtcdOpsError(error, 'STORE_BUSY');
+  return isEtcdOpsError(error) && isStoreOutageCode(error.code);
 }
 
 /** Runs work, and returns an operational error as a value. Only cancellation and bugs are thrown. */

@@ -1,12 +1,5 @@
 import type { ClusterReport, StandingFailure, StoreLocation } from '@etcd-ops/bus';
-import { placeOfObject, type StoreSpec } from '@etcd-ops/core';
-
-/** The error codes for failures that affect all buckets of a server, regardless of the credentials. */
-const OUTAGE_CODES = new Set(['STORE_UNREACHABLE', 'STORE_BUSY']);
-
-export function isStoreOutage({ code }: { code: string }): boolean {
-  return OUTAGE_CODES.has(code);
-}
+import { isStoreOutageCode, placeOfObject, type StoreSpec } from '@etcd-ops/core';
 
 /** Returns the bucket and server of a store, without prefix and credentials, so that clusters which share it get the same result. */
 export function locateStore(spec: StoreSpec): StoreLocation {
@@ -42,5 +35,5 @@ function findOutage(reports: readonly ClusterReport[]): StandingFailure | undefi
   const storedMs = Math.max(0, ...stored.map((done) => (done?.ok && done.bytes ? Date.parse(done.at) : 0)));
   return reports
     .flatMap(({ failures }) => failures)
-    .find((one) => ['full', 'delta'].includes(one.of) && isStoreOutage(one) && Date.parse(one.at) > storedMs);
+    .find((one) => ['full', 'delta'].includes(one.of) && isStoreOutageCode(one.code) && Date.parse(one.at) > storedMs);
 }

@@ -20,8 +20,8 @@
  * - An alert is recorded before it is sent, so after a crash it is repeated with the same id.
  * - Nothing is evaluated unless a receiver or a heartbeat is configured, or the metrics are scraped.
  */
-import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/health';
-import { describeError, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
+import { kindOf, ruleOf } from '@etcd-ops/health';
+import { describeError, isStoreOutageCode, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
@@ -256,7 +256,8 @@ export class ProblemMonitor {
   #announce(observation: Observation): void {
     const findings = observation.findings.filter(
       ({ problem: { facts } }) =>
-        this.sendsProblems || ('failure' in facts && facts.failure !== undefined && isStoreOutage(facts.failure)),
+        this.sendsProblems ||
+        ('failure' in facts && facts.failure !== undefined && isStoreOutageCode(facts.failure.code)),
     );
     const marked = findings.map((finding) => (this.#awaitsRetry(finding) ? { ...finding, isExpected: true } : finding));
     this.#announcer?.note({ ...observation, findings: marked });
