@@ -37,7 +37,9 @@ export async function expectHealthy({ targets, run, justified = [] }: HealthView
     [...justified, ...OF_THE_MACHINE].some((word) => text.startsWith(`${word}{`) || text.includes(`id="${word}"`));
   const firstCaptured = new Map<string, number>();
   const scraped = await eventually(async () => {
-    const pages = (await Promise.all(targets.map(scrape))).map((page) => withoutLaterWrites(page, firstCaptured));
+    const pages = (await Promise.all(targets.map(scrape)))
+      .map(withoutHashTasks)
+      .map((page) => withoutLaterWrites(page, firstCaptured));
     expect(unfinishedWork(pages).filter((line) => !isJustified(line))).toEqual([]);
     return pages;
   }, WAIT);
@@ -70,6 +72,14 @@ function metricsUrl(log: string): string {
   return `http://127.0.0.1:${port}/metrics`;
 }
 
+/**
+ * Leaves out the queue of the task that records etcd's hashes. That task is due at any time of the day, and waits a minute for a
+ * compaction. The alerts are evaluated as if the scraped values lasted, so they would take it for a task that never ends.
+ */
+function withoutHashTasks(samples: readonly Sample[]): Sample[] {
+  return samples.filter(({ name, labels }) => name !== 'etcdops_queue_tasks' || labels !== 'kind="witness"');
+}
+
 /** Lowers each captured revision to the first one that was scraped, because a cluster under load always has newer changes than its store. */
 function withoutLaterWrites(samples: readonly Sample[], firstCaptured: Map<string, number>): Sample[] {
   return samples.map((sample) => {
@@ -93,8 +103,7 @@ function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
     Math.max(0, ...named(name).flatMap(({ labels, value }) => (labels.includes(label) ? value : [])));
   const clusters = new Set(named('next_tick_timestamp_seconds').map(({ labels }) => labels.split(',')[0]!));
   const lines = [...named('problem'), ...named('queue_tasks')]
-    // The task that records etcd's hashes waits a minute for a compaction, and is due at any time of the day.
-    .filter(({ labels, value }) => value > 0 && labels !== 'kind="witness"')
+    .filter(({ value }) => value > 0)
     .map(({ name, labels }) => `${name}{${labels}}`);
   lines.push(...pages.flatMap(unexplainedForks));
   if (clusters.size === 0) lines.push('No target has a scheduler');
