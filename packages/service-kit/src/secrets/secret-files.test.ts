@@ -19,7 +19,13 @@ const CLUSTER = clusterSpecSchema.parse({
 
 function followed(values: Record<string, string>) {
   const stack = new AsyncDisposableStack();
-  const server = { values, refusal: undefined as number | undefined, reads: 0, clusters: [CLUSTER] as ClusterSpec[] };
+  const server = {
+    values,
+    refusal: undefined as number | undefined,
+    reads: 0,
+    clusters: [CLUSTER] as ClusterSpec[],
+    beforeRefresh: (): void => {},
+  };
   const files = new SecretFiles({
     directory: stack.use(tempDir()).path,
     logger: createLogger({ level: 'silent', name: 'test' }),
@@ -32,7 +38,7 @@ function followed(values: Record<string, string>) {
     },
   });
   const stop = new AbortController();
-  const running = stack.use(files).run(() => server.clusters, stop.signal);
+  const running = stack.use(files).run(() => (server.beforeRefresh(), server.clusters), stop.signal);
   stack.defer(async () => {
     stop.abort();
     await running;
@@ -61,6 +67,21 @@ test('a file follows its Secret, outlasts the API server, and goes with the perm
 
   server.clusters = [];
   await eventually(() => !existsSync(path));
+});
+
+test('the file of a removed cluster stays for one more period, although the permission is gone', async () => {
+  await using secrets = followed({ password: 'first' });
+  const { files, server } = secrets;
+  const path = await files.resolve(PASSWORD);
+  await eventually(() => server.reads > 1);
+  const existed: boolean[] = [];
+  server.beforeRefresh = () => {
+    server.clusters = [];
+    server.refusal = 403;
+    existed.push(existsSync(path));
+  };
+  await eventually(() => !existsSync(path));
+  expect(existed.slice(0, 2)).toEqual([true, true]);
 });
 
 test('a Secret that no cluster names is kept and followed for the time that was asked for', async () => {

@@ -116,15 +116,21 @@ export class SecretFiles implements AsyncDisposable {
     return join(await this.#rootFolder(), relativePath, reference.key ?? '');
   }
 
-  /** Keeps the local files of the Secrets up to date until the signal is aborted. It removes the files that no cluster refers to. */
+  /**
+   * Keeps the local files of the Secrets up to date until the signal is aborted. It removes the files that no cluster refers to, but one
+   * period later, because the services still write to the repository of a cluster that has just been removed.
+   */
   async run(clusters: () => readonly ClusterSpec[], signal: AbortSignal): Promise<void> {
     const { clock = systemClock, refreshMs = REFRESH_MS, logger } = this.#options;
+    let used = new Set<string>();
     const refreshAll = async (): Promise<void> => {
       const known = [...this.#cache];
       if (known.length === 0) return;
-      const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
+      const usedBefore = used;
+      used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
       for (const [relativePath, cached] of known) {
         if (signal.aborted) return;
+        if (usedBefore.has(relativePath) && !used.has(relativePath)) continue;
         const hadFiles = cached.written !== undefined;
         const isHeld = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
         try {
