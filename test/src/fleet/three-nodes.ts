@@ -59,7 +59,9 @@ export async function whenReplicasAreCurrent(bus: Bus): Promise<void> {
       for await (const { config, cluster } of jsm.streams.list()) {
         const replicas = cluster?.replicas ?? [];
         const isWhole = cluster?.leader !== undefined && replicas.length === config.num_replicas - 1;
-        if (!isWhole || replicas.some(({ current, offline }) => !current || offline)) return false;
+        if (!isWhole || replicas.some(({ current, offline }) => !current || offline)) {
+          throw new Error(`The replicas of ${config.name} are not current: ${JSON.stringify(cluster)}`);
+        }
       }
       return true;
     },
