@@ -10,7 +10,7 @@ import { readdir } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { eventually, findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
 import { bundledProgram } from './bundle.ts';
 import { cpuSecondsOf, until } from './capture-stage.ts';
 import { median } from './timed-run.ts';
@@ -87,9 +87,11 @@ const contestants: Record<string, Parameters<typeof replay>[0]> = {
 using keys = new EtcdKeys({ endpoints: source.endpoints });
 const put = async (key: string, value: Buffer): Promise<number> =>
   (await keys.write([], [{ key: Buffer.from(key), value, lease: 0n }])).revision;
+// The daemon's nats-server removes folders here, so a listing can fail halfway.
+const files = (): Promise<string[]> => eventually(() => readdir(scratch.path, { recursive: true }));
 // The mirrors begin with this full snapshot.
 await until(
-  async () => (await readdir(scratch.path, { recursive: true })).some((name) => name.endsWith('.db.json')),
+  async () => (await files()).some((name) => name.endsWith('.db.json')),
   WAIT_MS_MAX,
   () => `no full snapshot: ${daemon.log()}`,
 );

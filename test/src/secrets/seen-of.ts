@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@etcd-ops/test-kit';
 import type { Seen } from './find-secrets.ts';
 import { splitLogin } from './nats-logins.ts';
 import type { SecretFleet } from './secret-fleet.ts';
@@ -42,13 +43,13 @@ export async function seenOf(fleet: SecretFleet): Promise<Seen[]> {
     seen.push([`${login.name} to NATS`, rest], [`NATS to ${login.name}`, recording.down]);
   }
   for (const { up, down } of fleet.storeTraffic.recordings()) seen.push(['to the store', up], ['from the store', down]);
+  // NATS still runs, and removes the consumers of the stopped services, so both files and folders can vanish.
   for (const folder of fleet.folders) {
-    for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+    for (const entry of await eventually(() => readdirSync(folder, { recursive: true, withFileTypes: true }))) {
       const path = join(entry.parentPath, entry.name);
       try {
         if (entry.isFile()) seen.push([path, readFileSync(path)]);
       } catch (error) {
-        // NATS still runs, and removes the consumers of the stopped services.
         if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
       }
     }
