@@ -45,6 +45,9 @@ export function missingMinio(): string | undefined {
   return `no minio and mc below ${toolsDirectory()}: bin/test --slow fetches them with micromamba`;
 }
 
+/** MinIO 2025-01-20 refuses to serve on its console's port, even if the console is off. It then also ignores `--console-address`. */
+const CONSOLE_PORT = 13_333;
+
 /**
  * Starts MinIO on a temporary folder. It is a real S3 server with versions, object locks and policies.
  * @throws MissingBinaryError
@@ -54,7 +57,7 @@ export async function startMinio(): Promise<LocalMinio> {
   if (program === undefined || client === undefined) throw new MissingBinaryError(missingMinio());
   const directory = tempDir();
   const root = await writeUser(directory, 'administrator');
-  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const address = `127.0.0.1:${(await freePorts(2)).find((port) => port !== CONSOLE_PORT)}`;
   const server = await spawnGuarded(program, ['server', '--quiet', '--address', address, directory.file('data')], {
     cwd: directory.path,
     env: {
