@@ -87,13 +87,13 @@ const contestants: Record<string, Parameters<typeof replay>[0]> = {
 using keys = new EtcdKeys({ endpoints: source.endpoints });
 const put = async (key: string, value: Buffer): Promise<number> =>
   (await keys.write([], [{ key: Buffer.from(key), value, lease: 0n }])).revision;
-// The daemon's nats-server removes folders here, so a listing can fail halfway.
-const files = (): Promise<string[]> => eventually(() => readdir(scratch.path, { recursive: true }));
-// The mirrors begin with this full snapshot.
-await until(
-  async () => (await files()).some((name) => name.endsWith('.db.json')),
-  WAIT_MS_MAX,
-  () => `no full snapshot: ${daemon.log()}`,
+// The mirrors begin with this full snapshot. The daemon's nats-server removes folders here, so a listing can fail halfway.
+await eventually(
+  async () => {
+    const names = await readdir(scratch.path, { recursive: true });
+    if (!names.some((name) => name.endsWith('.db.json'))) throw new Error(`no full snapshot: ${daemon.log()}`);
+  },
+  { timeoutMs: WAIT_MS_MAX },
 );
 const first = await put('begin', Buffer.from('1'));
 let next = 0;
