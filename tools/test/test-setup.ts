@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeEach, expect, type RunnerTask } from 'vitest';
+import { setCurrentCall } from '../../packages/cli/src/options/call.ts';
 import { equalBytes } from './equal-bytes.ts';
 import { forgetEndedProcesses, writeProcessLogs } from './test-logs.ts';
 
@@ -12,6 +13,8 @@ const LOGS = process.env['ETCD_OPS_TEST_LOG_DIR'] ?? join(import.meta.dirname, '
 process.env['TMPDIR'] = realpathSync(tmpdir());
 expect.addEqualityTesters([equalBytes]);
 forgetEndedProcesses();
+// Files share a worker's modules, so the flags of an earlier file's command would appear in this file's suggested commands.
+setCurrentCall(undefined);
 
 beforeEach(({ task, onTestFailed }) => {
   // No hook runs after a suite whose set-up failed, so its logs are saved before the next test, or at the end of the file.

@@ -83,6 +83,6 @@ export function currentCall(): Call | undefined {
   return current;
 }
 
-export function setCurrentCall(call: Call): void {
+export function setCurrentCall(call: Call | undefined): void {
   current = call;
 }
