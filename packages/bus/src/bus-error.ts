@@ -126,6 +126,15 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', { message: `${what}: ${text}`, cause: error });
 }
 
+/** The beginning of the message of every failure to connect. */
+export const CONNECTING = 'Connecting to NATS at';
+
+/** Returns whether NATS `refused` this user or is `unreachable`. Returns undefined if a request got as far as NATS and was permitted. */
+export function natsAccessFailure(error: EtcdOpsError): 'refused' | 'unreachable' | undefined {
+  if (error.cause instanceof NatsError && isRefusedLogin(error.cause)) return 'refused';
+  return error.message.startsWith(CONNECTING) ? 'unreachable' : undefined;
+}
+
 function isRefusedLogin(error: NatsError): boolean {
   return error.isAuthError() || error.isPermissionError();
 }

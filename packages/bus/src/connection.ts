@@ -12,7 +12,7 @@ import {
   type Status,
   tokenAuthenticator,
 } from 'nats';
-import { cancelled, toBusError } from './bus-error.ts';
+import { cancelled, CONNECTING, toBusError } from './bus-error.ts';
 import {
   credentialsFileAuthenticator,
   nkeyFileAuthenticator,
@@ -77,7 +77,7 @@ export async function connectBus(options: BusOptions): Promise<Bus> {
   try {
     return new Bus(await connect(connectionOptions(options, servers)), options);
   } catch (error) {
-    throw toBusError(error, `Connecting to NATS at ${where}`);
+    throw toBusError(error, `${CONNECTING} ${where}`);
   }
 }
 

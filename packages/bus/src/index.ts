@@ -304,11 +304,12 @@ export {
   readConnectionFile,
   privateStorePath,
   removePrivateStore,
+  readChangeAgeMs,
   startPrivateServer,
   type ConnectionFile,
   type PrivateServer,
 } from './private-server/start-private-server.ts';
-export { isDefiniteRefusal, isNotPermitted, isStreamMissing } from './bus-error.ts';
+export { isDefiniteRefusal, isNotPermitted, isStreamMissing, natsAccessFailure } from './bus-error.ts';
 export {
   rollbackAnswerSchema,
   rollbackOptionsShape,

@@ -10,6 +10,10 @@ export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
  * three times the interval between deltas.
  */
 export const UNSTORED_MS = 3 * MINUTE_MS;
+/** How long a standby may take to become active after a clean stop. It needs two polls, which are at most 10 s apart, and its start. */
+export const HANDOVER_MS = 45_000;
+/** How long a daemon's services may take to start or to stop. A stop is limited to 50 s. */
+export const CHANGING_MS = MINUTE_MS;
 /** NATS is assumed to accept writes as long as the captured changes lag behind etcd by less than this. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
 /** Delay at which a full snapshot is overdue. It may start an hour after its scheduled time, and take another hour. */

@@ -14,6 +14,8 @@
  * The report also includes the member status that the watcher saw last, and the restorer's last scan of the repository (a *reading*). These
  * substitute for the other two sources, so a report alone is enough to find the problems of a cluster.
  *
+ * If there is no report, `absent-daemon.ts` decides whether a daemon is missing.
+ *
  * These rules always hold:
  * - The evaluation is a pure function without state, so a problem clears as soon as its cause is no longer observed.
  * - A missing source causes no problem, and leaves its invariants unknown. A violated invariant always comes with a problem.
@@ -53,6 +55,14 @@ export {
   type DescribedProblem,
 } from './describe-problem.ts';
 export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
+export {
+  isUnattended,
+  judgeAbsence,
+  judgeLease,
+  type Absence,
+  type AbsentServices,
+  type Lease,
+} from './absent-daemon.ts';
 export type { HealthFacts } from './health-facts.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';
@@ -82,5 +92,5 @@ export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { credibleAgeMs, judgeRepository, type LiveHead, type RepositoryContext } from './backups/judge-repository.ts';
-export { copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
+export { CHANGING_MS, copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
 export { alarmPins, type AlarmPin } from './backups/alarm-pins.ts';

@@ -52,11 +52,15 @@ export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthPr
   return judgeCluster(facts, options).problems;
 }
 
-/** Returns the problems of a daemon or fleet as a whole. `services` is undefined if no service has responded. */
+/**
+ * Returns the problems of a daemon or fleet as a whole. `services` is undefined if no service has responded. `isChanging` is true for a
+ * daemon that has only just begun to start or to stop, and therefore runs only some of its services.
+ */
 export function judgeServices(
   services: Readonly<Record<string, boolean>> | undefined,
-  { isFleet }: { isFleet?: boolean } = {},
+  { isFleet, isChanging }: { isFleet?: boolean; isChanging?: boolean | undefined } = {},
 ): HealthProblem[] {
+  if (isChanging === true) return [{ id: 'daemon-changing', facts: {} }];
   if (services === undefined) return [{ id: 'no-daemon', facts: isFleet === true ? { state: 'fleet-silent' } : {} }];
   const problems = Object.keys(services)
     .filter((service) => !services[service])

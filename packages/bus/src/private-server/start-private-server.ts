@@ -1,6 +1,6 @@
 import { describeError, EtcdOpsError, firstFailure, makeDirectories, pollUntil, tryReadJson } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
-import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -25,6 +25,8 @@ export interface PrivateServer extends AsyncDisposable {
   readonly pid: number;
   /** Resolves when the server has ended, for whatever reason. */
   readonly exited: Promise<void>;
+  /** Lets commands see that the daemon has begun to stop (`readChangeAgeMs`). It never fails. */
+  noteStopping(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -134,6 +136,15 @@ export async function readConnectionFile(stateDir: string): Promise<ConnectionFi
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Returns how long ago the daemon of a state directory began to start or to stop. That time is the modification time of the connection
+ * file, which can be set even on a full disk.
+ */
+export async function readChangeAgeMs(stateDir: string): Promise<number> {
+  const changed = await stat(pathsBelow(resolve(stateDir)).connection).catch(() => undefined);
+  return changed === undefined ? Infinity : Math.abs(Date.now() - changed.mtimeMs);
 }
 
 interface Paths {
@@ -266,5 +277,6 @@ function handle({ url, token, pid, child, lock, paths }: Parts): PrivateServer {
     await lock.release();
   };
   const stop = () => (stopping ??= end());
-  return { url, token, pid, exited: child.exited, stop, [Symbol.asyncDispose]: stop };
+  const noteStopping = () => utimes(paths.connection, new Date(), new Date()).catch(() => undefined);
+  return { url, token, pid, exited: child.exited, noteStopping, stop, [Symbol.asyncDispose]: stop };
 }

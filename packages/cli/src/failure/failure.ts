@@ -36,6 +36,16 @@ export interface FailureDocument extends FailureDescription {
   localized?: FailureDescription & { language: Language };
 }
 
+/** Ends a command with the exit code of an error that its report has already described. */
+export class ShownFailure extends Error {
+  readonly exitCode: number;
+
+  constructor(cause: EtcdOpsError) {
+    super(cause.message, { cause });
+    this.exitCode = cause.exitCode;
+  }
+}
+
 /** Prints what happened, why and what to do; returns the exit code of the failure. */
 export function reportFailure(
   thrown: unknown,
@@ -43,6 +53,7 @@ export function reportFailure(
   audience: FailureAudience = { language: 'en', format: 'text' },
 ): number {
   const error = withKnownCause(firstFailure(thrown));
+  if (error instanceof ShownFailure) return error.exitCode;
   const cleanUp = cleanUpFailures(thrown).map(describeError);
   if (audience.format === 'json') {
     const document: FailureDocument = {

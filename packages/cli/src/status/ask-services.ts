@@ -1,4 +1,4 @@
-import { newestProof, reportFromStatus } from '@etcd-ops/health';
+import { CHANGING_MS, newestProof, reportFromStatus } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,
@@ -6,6 +6,7 @@ import {
   clusterKey,
   clusterSpecs,
   connectBus,
+  readChangeAgeMs,
   statusAnswerSchema,
   type Bus,
   type ClusterSpec,
@@ -22,6 +23,8 @@ export interface ServicesAnswer {
   specs: ClusterSpec[];
   /** The restorer services' reports on the stores, by cluster name. Undefined if no restorer responded. */
   lines?: Map<string, ClusterReport> | undefined;
+  /** True if this host's daemon runs only some of its services, because it is starting or stopping. Its report is then incomplete. */
+  isChanging?: boolean;
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
 }
@@ -52,7 +55,9 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    return { status, specs, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
+    const isPartial = nats === undefined && Object.values(status.services ?? {}).includes(false);
+    const isChanging = isPartial && (await readChangeAgeMs(stateDir)) < CHANGING_MS;
+    return { status, specs, isChanging, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;

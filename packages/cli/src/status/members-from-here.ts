@@ -1,5 +1,5 @@
 import { askMembers, type Assessment } from '@etcd-ops/health/members';
-import { compareChain, type HealthFacts } from '@etcd-ops/health';
+import { compareChain, isUnattended, type HealthFacts } from '@etcd-ops/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
@@ -11,16 +11,6 @@ import { fromStore } from '../store/stored-clusters.ts';
 import type { RepositoryReading } from './repository-status.ts';
 
 export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cert' | 'key'>;
-
-/**
- * How long ago a daemon may have last reached etcd and still be considered working. A large fleet polls etcd only every one to two minutes.
- */
-const UNSEEN_MS_MAX = 180_000;
-
-/** Returns whether a daemon or fleet has renewed its record in the repository, and had a response from etcd shortly before that renewal. */
-export function isBackedUp({ etcdSilentMs = Infinity }: RepositoryReading): boolean {
-  return etcdSilentMs <= UNSEEN_MS_MAX;
-}
 
 /**
  * Queries the etcd members directly when no daemon reports on the cluster, and compares the backups with the members. Values that cannot be
@@ -66,6 +56,6 @@ export async function membersFromHere(
   }
   // No member responded. If a daemon on another host still reaches the members, assume that a firewall blocks this host, and report no
   // outage. However, if the user explicitly specified a member's endpoint, always report an outage.
-  const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
+  const isOutage = endpoints === undefined ? isUnattended(reading.lease) : sharesAddress(endpoints, recorded.endpoints);
   return isOutage ? { members } : {};
 }

@@ -57,7 +57,7 @@ export function renderStatus(
   options: RenderOptions,
 ): string {
   const texts = STATUS_TEXTS[options.language];
-  const hint = options.verbose || clusters.length === 0 ? [] : [texts.moreWithVerbose];
+  const hint = options.verbose || clusters.every(isUnseen) ? [] : [texts.moreWithVerbose];
   const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
   if (only !== undefined) {
@@ -146,7 +146,12 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
         facts.report === undefined ? details.stored() : details.live(),
       ].map(alignRows)
     : [];
-  return [head, alignRows(rows), ...more].join('\n\n');
+  return isUnseen(cluster) && !options.verbose ? head : [head, alignRows(rows), ...more].join('\n\n');
+}
+
+/** Returns whether neither the store nor a service has supplied anything about a cluster's backups. */
+function isUnseen({ status, facts }: ShownCluster): boolean {
+  return status.repositoryError !== undefined && facts.report === undefined;
 }
 
 /**

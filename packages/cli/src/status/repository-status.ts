@@ -2,7 +2,6 @@ import {
   describeError,
   EtcdOpsError,
   gaps,
-  etcdSilentMs,
   isLiveWriter,
   lostStates,
   newestFullOf,
@@ -20,7 +19,15 @@ import {
   type Warning,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { newestSeen, readBackupFacts, readRemoteFacts, type BackupFacts, type HealthFacts } from '@etcd-ops/health';
+import {
+  judgeLease,
+  newestSeen,
+  readBackupFacts,
+  readRemoteFacts,
+  type BackupFacts,
+  type HealthFacts,
+  type Lease,
+} from '@etcd-ops/health';
 import { unstoredWarnings } from '@etcd-ops/actions/moment';
 import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
@@ -86,8 +93,7 @@ export interface RepositoryReading {
   /** The fingerprints of the keys that can decrypt the newest full snapshot. */
   recipients?: readonly string[] | undefined;
   hasHostFiles?: boolean;
-  /** How long it has been since etcd responded to an active daemon. It is infinite if no daemon is active. */
-  etcdSilentMs?: number;
+  lease: Lease;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
@@ -108,9 +114,10 @@ export async function readRepository(
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
   const { clusterName: cluster } = options;
+  await using opened = new AsyncDisposableStack();
   const read = await orError(async () => {
     const place = spec ?? storeSpec(options);
-    const store = await openGivenStore(place, options);
+    const store = opened.use(await openGivenStore(place, options));
     const [inventory, proofs] = await Promise.all([readInventory(store, cluster), readProofs(store, cluster)]);
     const [writers, standbys] = await Promise.all([
       readWriters(store, cluster, inventory.writers ?? []),
@@ -119,7 +126,8 @@ export async function readRepository(
     return { place, store, inventory, proofs, writers, standbys };
   });
   if (read instanceof EtcdOpsError) {
-    return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
+    const repositoryError = { code: read.code, message: describeError(read) };
+    return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
   const { place, store, inventory, proofs, standbys } = read;
   // Measure how far this host's clock is ahead of the store's clock. A daemon's record has a timestamp from the store, so without this
@@ -160,7 +168,7 @@ export async function readRepository(
     isEncrypted,
     recipients: newestFullOf(inventory)?.manifest.encryption?.recipients,
     hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
-    etcdSilentMs: Math.min(...running.map(etcdSilentMs)),
+    lease: judgeLease({ inventory, writers: read.writers, standbys }, Date.now() - aheadMs),
     status: { repository },
     backups,
     remote: await readRemoteFacts(store, cluster, writers),

@@ -17,6 +17,7 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
         en: `The state directory ${stateDir} belongs to another user, so this command cannot connect to the daemon that uses the directory`,
         zh: `状态目录 ${stateDir} 属于另一个用户，因此本命令无法连接其守护进程`,
       },
+      facts: { isForbidden: 'true' },
       remedy: {
         en: 'Run this command as the user who runs `etcd-ops snapshot`.',
         zh: '请以运行 `etcd-ops snapshot` 的用户执行。',

@@ -193,6 +193,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   // time, because no other process would upload their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
   const stopping = new AbortController();
+  stopping.signal.addEventListener('abort', () => void server?.noteStopping());
   let isOutdated = false;
   const onOutdated = (): void => {
     isOutdated = true;

@@ -97,6 +97,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
+  'daemon-changing': { delayMs: MINUTE },
   // After an outage of all hosts, the heartbeat record of every standby daemon has expired. The delay gives the standbys time to boot, in
   // any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },

@@ -92,8 +92,6 @@ const FLEET_SILENT: ProblemTexts = {
   lead: CHECK,
   command: ['check'],
 };
-/** The texts for cases in which the services do not respond, but starting a daemon would not help. */
-const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, 'fleet-silent': FLEET_SILENT };
 const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
   advice: {
     en: 'The daemon runs this service internally, so the daemon may be starting or stopping. If the problem persists, read its log and restart it. Then check the status:',
@@ -101,6 +99,19 @@ const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
   },
   command: ['status'],
 };
+const STARTING: ProblemTexts = {
+  message: {
+    en: 'No daemon is active, so new changes are not backed up. The daemon on this host is starting or stopping.',
+    zh: '没有活动守护进程，新的变更没有备份。本机的守护进程正在启动或停止。',
+  },
+  advice: {
+    en: 'If the problem persists for a minute, read the log of the daemon. Check the status again:',
+    zh: '若一分钟后问题仍在，请查看守护进程的日志。再次查询：',
+  },
+  command: ['status'],
+};
+/** The texts for cases in which the services do not respond, but starting a daemon would not help. */
+const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, starting: STARTING, 'fleet-silent': FLEET_SILENT };
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon responds on this host, so new changes may not be backed up.',
@@ -113,6 +124,72 @@ const NO_DAEMON: ProblemTexts = {
   lead: { en: 'To compare the backups with etcd:', zh: '将备份与 etcd 比较：' },
   command: ['check'],
 };
+
+/** What a repository's lease shows about the daemon that was active last. */
+interface LastDaemon {
+  host: string;
+  state: 'cut-off' | 'ended' | 'expired';
+}
+
+function describeLastDaemon({ host, state }: LastDaemon): ProblemTexts {
+  const { en, zh } = {
+    'cut-off': { en: 'cannot reach etcd, so new changes may not be', zh: '无法连接 etcd，新的变更可能没有' },
+    ended: {
+      en: 'has stopped, and no other daemon is active, so new changes are not',
+      zh: '已停止，且没有其他活动守护进程，新的变更没有',
+    },
+    expired: {
+      en: 'has not renewed its lease, and no other daemon is active, so new changes may not be',
+      zh: '没有续期租约，且没有其他活动守护进程，新的变更可能没有',
+    },
+  }[state];
+  const step =
+    state === 'ended'
+      ? {
+          en: `Start \`etcd-ops snapshot\` or its service on ${host}.`,
+          zh: `请在 ${host} 上启动 \`etcd-ops snapshot\` 或其服务。`,
+        }
+      : {
+          en: `Run \`etcd-ops status\` on ${host} to see the cause.`,
+          zh: `请在 ${host} 上运行 \`etcd-ops status\` 查看原因。`,
+        };
+  return {
+    ...NO_DAEMON,
+    message: { en: `The daemon on ${host} ${en} backed up.`, zh: `${host} 上的守护进程${zh}备份。` },
+    advice: (say) => ({
+      en: `${step.en} If the cluster is lost, ${say.command('restore')} needs only the backups.`,
+      zh: `${step.zh}若集群已丢失，${say.command('restore')} 只需要备份即可恢复。`,
+    }),
+  };
+}
+
+function describeHungStandby(host: string): ProblemTexts {
+  return {
+    message: {
+      en: `The daemon on ${host} does not respond. Another daemon is active, but the backups may not be able to fail over to ${host}.`,
+      zh: `${host} 上的守护进程没有响应。另一个守护进程正在备份，但备份可能无法故障转移到 ${host}。`,
+    },
+    advice: {
+      en: 'If the problem persists, read the log of that daemon and restart it. Then check the status:',
+      zh: '若问题持续，请查看该守护进程的日志并重启它，然后再次查询：',
+    },
+    command: ['status'],
+  };
+}
+
+/** Describes that this machine has no access to the daemon or to NATS, which shows nothing about the services. */
+function describeUnreached(failure: Failure): ProblemTexts {
+  const { cause, remedy } = describeCause(failure);
+  return {
+    message: {
+      en: `The backup services cannot be queried from here, so it is unknown whether they are running: ${cause.en}.`,
+      zh: `无法从本机查询备份服务，因此不确定它们是否在运行：${cause.zh}。`,
+    },
+    advice: remedy,
+    lead: { en: 'Then check the status:', zh: '然后再次查询：' },
+    command: ['status'],
+  };
+}
 
 /** Describes a problem whose cause a service has reported. `subject` is a clause without a full stop. */
 function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
@@ -134,30 +211,63 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
-  'no-daemon': problemKind<{ failure?: Failure; state?: keyof typeof SILENCES }>({
+  'no-daemon': problemKind<{
+    failure?: Failure;
+    state?: keyof typeof SILENCES;
+    last?: LastDaemon;
+    unreached?: Failure;
+  }>({
     severity: 'critical',
     page: STILL_PAGE,
-    describe: ({ failure, state }) => {
+    describe: ({ failure, state, last, unreached }) => {
+      if (unreached !== undefined) return describeUnreached(unreached);
+      if (last !== undefined) return describeLastDaemon(last);
       if (state !== undefined) return SILENCES[state];
       return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
     },
   }),
 
-  /** `isRecorded` is true if the standby is registered in the repository. Otherwise the standby is known only on its own host. */
-  'standby-down': problemKind<{ host: string; isRecorded?: boolean }>({
+  /** `releasedBy` is the host whose daemon has just released the lease. Without it, the problem is about this host's daemon. */
+  'daemon-changing': problemKind<{ releasedBy?: string }>({
+    severity: 'warning',
+    page: STILL_PAGE,
+    describe: ({ releasedBy: host }) => ({
+      message:
+        host === undefined
+          ? { en: 'The daemon on this host is starting or stopping.', zh: '本机的守护进程正在启动或停止。' }
+          : {
+              en: `The daemon on ${host} has just stopped, and the backups are paused until it restarts or a standby becomes active.`,
+              zh: `${host} 上的守护进程刚刚停止，备份暂停，直到它重启或备用守护进程接替。`,
+            },
+      advice: {
+        en: 'This normally takes less than a minute. Then check the status again:',
+        zh: '这通常不超过一分钟，之后请再次查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  /**
+   * `isRecorded` is true if the standby is registered in the repository. Otherwise the standby is known only on its own host. `isHung` is
+   * true if its process runs, but does not respond.
+   */
+  'standby-down': problemKind<{ host: string; isRecorded?: boolean; isHung?: boolean }>({
     severity: 'warning',
     page: 'kubernetes.md#back-up-this-kubeadm-cluster',
-    describe: ({ host, isRecorded = false }) => ({
-      message: {
-        en: `The standby daemon on ${host} is not running, so the backups cannot fail over to it.`,
-        zh: `主机 ${host} 的备用守护进程没有运行，因此备份无法故障转移到该主机。`,
-      },
-      advice: {
-        en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it to clear this warning' : '. Then check the status'}:`,
-        zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
-      },
-      command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
-    }),
+    describe: ({ host, isRecorded = false, isHung = false }) =>
+      isHung
+        ? describeHungStandby(host)
+        : {
+            message: {
+              en: `The standby daemon on ${host} is not running, so the backups cannot fail over to it.`,
+              zh: `主机 ${host} 的备用守护进程没有运行，因此备份无法故障转移到该主机。`,
+            },
+            advice: {
+              en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it to clear this warning' : '. Then check the status'}:`,
+              zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
+            },
+            command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
+          },
   }),
 
   /**
@@ -266,20 +376,23 @@ export const SERVICE_PROBLEMS = {
     }),
   }),
 
-  'services-unknown': problemKind<{ services: string[] }>({
+  'services-unknown': problemKind<{ services: string[]; unreached?: Failure }>({
     severity: 'warning',
     page: STILL_PAGE,
-    describe: ({ services }) => ({
-      message: {
-        en: `It is unknown whether these services are running: ${services.join(', ')}.`,
-        zh: `无法确定以下服务是否在运行：${services.join('、')}。`,
-      },
-      advice: {
-        en: 'Check that all NATS nodes are up and that JetStream has a leader. If NATS has lost its data, run `etcd-ops apply`. Then check the status:',
-        zh: '请确认所有 NATS 节点都在运行且 JetStream 有 leader。若 NATS 的数据已丢失，请执行 `etcd-ops apply`。然后重新查询：',
-      },
-      command: ['status'],
-    }),
+    describe: ({ services, unreached }) =>
+      unreached !== undefined
+        ? describeUnreached(unreached)
+        : {
+            message: {
+              en: `It is unknown whether these services are running: ${services.join(', ')}.`,
+              zh: `无法确定以下服务是否在运行：${services.join('、')}。`,
+            },
+            advice: {
+              en: 'Check that all NATS nodes are up and that JetStream has a leader. If NATS has lost its data, run `etcd-ops apply`. Then check the status:',
+              zh: '请确认所有 NATS 节点都在运行且 JetStream 有 leader。若 NATS 的数据已丢失，请执行 `etcd-ops apply`。然后重新查询：',
+            },
+            command: ['status'],
+          },
   }),
 
   'repository-gone': problemKind<{ destination?: string }>({

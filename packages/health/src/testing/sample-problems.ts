@@ -28,6 +28,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   deletion: { id: '41-16c7', pin: 'p-2', pinnedUntil: '2026-12-23T02:58:41.000Z' },
   'more-deletions': { count: 2 },
   'no-daemon': {},
+  'daemon-changing': { releasedBy: 'cp1' },
   'machine-unable': { host: 'backup-2', services: ['uploader', 'watcher'] },
   'standby-down': { host: 'cp2' },
   'repository-disputed': { host: 'cp1', rival: 'staging', timeline: 2, isSettled: false },

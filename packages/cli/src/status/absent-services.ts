@@ -1,0 +1,33 @@
+import { failureOf, isNotServed, natsAccessFailure, readChangeAgeMs, readConnectionFile } from '@etcd-ops/bus';
+import type { EtcdOpsError } from '@etcd-ops/core';
+import { readDaemonRecord } from '@etcd-ops/daemon';
+import { CHANGING_MS, type AbsentServices } from '@etcd-ops/health';
+
+interface AskedPlace {
+  isFleet: boolean;
+  /** The state directory whose daemon was asked. */
+  stateDir: string;
+  /** The state directory in this host's settings, if it is another one. */
+  ownStateDir?: string | undefined;
+}
+
+/** Finds out why `askServices` has failed with an error. `judgeAbsence` decides what that means for the backups. */
+export async function findAbsentServices(
+  error: EtcdOpsError,
+  { isFleet, stateDir, ownStateDir = stateDir }: AskedPlace,
+): Promise<AbsentServices> {
+  const access = natsAccessFailure(error);
+  const failure = failureOf(error);
+  if (isFleet) return access === undefined ? { state: 'fleet-silent' } : { state: access, failure };
+  if (error.facts['isForbidden'] !== undefined) return { state: 'forbidden', failure };
+  const connection = await readConnectionFile(stateDir);
+  // A one-off backup has a NATS server too, but accepts no requests.
+  if (connection !== undefined && connection.once !== true) {
+    // A frozen daemon stays subscribed, so its requests time out. A daemon that starts or stops has no subscription, or no server yet.
+    const isClosed = isNotServed(error) || access === 'unreachable' || error.facts['path'] !== undefined;
+    const isChanging = isClosed && (await readChangeAgeMs(stateDir)) < CHANGING_MS;
+    return { state: isChanging ? 'changing' : 'silent', pid: connection.daemonPid };
+  }
+  if (readDaemonRecord(ownStateDir)?.isLiveStandby === true) return { state: 'standby' };
+  return { state: readDaemonRecord(stateDir)?.hasEnded === true ? 'exited' : 'none' };
+}

@@ -1,0 +1,317 @@
+/**
+ * `etcd-ops status` and the console's verdict combine three sources of information. A given machine may have access to only some of them:
+ *
+ * - The repository shows what can be restored and which host is active, and takes precedence over the other sources on these two points
+ *   (`find-repositories.ts`).
+ * - This host's daemon, or a fleet, reports on the capture, the tasks and the open alarms (`ask-services.ts`).
+ * - The etcd members are queried with the daemon's settings, or else with those recorded in the repository (`members-from-here.ts`).
+ *
+ * `judgeCluster` derives the health checks (invariants) and problems from these sources. If a source is unreachable, the values that depend
+ * on it are shown as unknown. A cluster that appears in no source is not shown.
+ */
+import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
+import {
+  compareChain,
+  groupOf,
+  judgeAbsence,
+  judgeCluster,
+  judgeDisk,
+  judgeApply,
+  judgeMemberDisks,
+  judgeNodes,
+  judgeServices,
+  readHostDisk,
+  withStoredEnd,
+  type AbsentServices,
+  type HealthFacts,
+  type HealthProblem,
+  type HostDisk,
+} from '@etcd-ops/health';
+import { readHostRecovery } from '@etcd-ops/health/recovery';
+import type { ClusterSpec, StatusAnswer } from '@etcd-ops/bus';
+import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import {
+  natsAccess,
+  readDaemonRecord,
+  readHostFilesFailures,
+  readStateProblems,
+  requestOptions,
+  stateDirectory,
+} from '@etcd-ops/daemon';
+import type { Language, LocalizedText } from '@etcd-ops/texts';
+import { findRetention } from '@etcd-ops/actions/retention';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
+import { describeProblems } from '../output/render-problems.ts';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
+import { describeStore } from '../store/places.ts';
+import { findRecovery } from '../store/recovery-note.ts';
+import { findAbsentServices } from './absent-services.ts';
+import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
+import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from './cluster-status.ts';
+import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
+import { findRepositories, type FoundRepositories } from './find-repositories.ts';
+import { findEditedFile, findHostProblems, findRemovedCluster, findStandbyProblems } from './host-problems.ts';
+import { membersFromHere } from './members-from-here.ts';
+import type { ShownCluster } from './render-status.ts';
+import { hasBackups, type RepositoryReading } from './repository-status.ts';
+import { withReceipts } from './replica-status.ts';
+import type { StatusOptions } from './status-flags.ts';
+
+/** The sources that `status` could access on this host. */
+interface StatusContext extends FoundRepositories {
+  options: StatusOptions;
+  language: Language;
+  /** Receives notes for the user. */
+  tell: (note: LocalizedText) => void;
+  stateDir: string;
+  isFleet: boolean;
+  /** Whether the fleet's NATS has lost its data. If so, the fleet's reports cannot be used. */
+  isEmpty: boolean;
+  hasAnswer: boolean;
+  /** The clusters of this host's daemon. */
+  specs: readonly ClusterSpec[];
+  /** The disk that this host's daemon uses. */
+  disk: HostDisk | undefined;
+}
+
+export interface StatusReading extends StatusContext {
+  status: Status;
+  clusters: ShownCluster[];
+  /** Set if no daemon or fleet has answered, unless that is normal on this machine. */
+  unanswered?: { error: EtcdOpsError; services: AbsentServices } | undefined;
+}
+
+/** Reads the status from all sources that this machine can reach. A source that fails is reported in the result. */
+export async function readStatus(
+  options: StatusOptions,
+  { language, tell }: Pick<StatusContext, 'language' | 'tell'>,
+): Promise<StatusReading> {
+  const stateDir = options.stateDir ?? stateDirectory(options);
+  const nats = natsAccess(requestOptions(options));
+  const isFleet = nats !== undefined;
+  // The services are queried before the repository is read. That way, every backup that they report is already in the repository's listing.
+  const asked = await askServices({ nats, stateDir, named: options.clusterName });
+  const answer = asked instanceof EtcdOpsError ? undefined : asked;
+  const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
+  const absent: AbsentServices =
+    asked instanceof EtcdOpsError
+      ? await findAbsentServices(asked, { isFleet, stateDir, ownStateDir })
+      : { state: 'none' };
+  const services = answer?.status.services;
+  const isEmpty = isFleet && services === undefined && (await isNatsEmpty(options));
+  const specs = answer?.specs ?? (isFleet ? [] : specsOfStateDir(stateDir));
+  const remembered = isEmpty ? rememberedClusters(answer?.status) : [];
+  const reported = answer?.status.clusters.map(({ cluster }) => cluster) ?? [];
+  const [found, members] = await Promise.all([
+    findRepositories(options, { specs: [...specs, ...remembered], reported }),
+    askMembers(answer?.specs ?? []),
+  ]);
+  const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
+  const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
+  const context: StatusContext = {
+    ...found,
+    hasAnswer: answer !== undefined,
+    options,
+    language,
+    tell,
+    stateDir,
+    isFleet,
+    isEmpty,
+    specs,
+    disk,
+  };
+  if (found.others !== undefined) tell(found.others);
+  // A repository without backups is shown only if no daemon answered, and no other cluster exists that the user may have meant. Without
+  // access to the daemon or fleet, the user may have meant one of its repositories.
+  const showsEmptyRepositories =
+    answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
+  const isShown = (one: RepositoryReading): boolean =>
+    hasBackups(one) || (showsEmptyRepositories && (absent.state !== 'forbidden' || one.lease.state === 'unknown'));
+  // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
+  const isPast = options.storeAsOf !== undefined && found.readings.some(hasBackups);
+  const leases = found.readings.map(({ lease }) => lease);
+  const absence = isPast ? undefined : judgeAbsence(absent, leases);
+  const clusters = await Promise.all([
+    ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
+    ...found.readings.flatMap((one, index) =>
+      reported.includes(one.cluster) || !isShown(one)
+        ? []
+        : storedCluster(one, absence?.ofClusters[index] ?? [], context),
+    ),
+  ]);
+  // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
+  const isExplained = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
+  const ofAbsence = isExplained ? [] : (absence?.problems ?? []);
+  const ofServices =
+    answer === undefined ? ofAbsence : judgeServices(services ?? {}, { isFleet, isChanging: answer.isChanging });
+  const problems = isEmpty ? emptyNatsProblems(remembered) : ofServices;
+  const status: Status = {
+    daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
+    ...(services === undefined ? {} : { services }),
+    problems: describeProblems(
+      [...problems, ...judgeApply(answer?.lastApply), ...judgeNodes(answer?.degradedNodes)],
+      undefined,
+      language,
+    ),
+    ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
+    clusters: clusters.map((cluster) => cluster.status),
+  };
+  const isUnanswered = asked instanceof EtcdOpsError && absence?.isNormal === false;
+  return { ...context, status, clusters, unanswered: isUnanswered ? { error: asked, services: absent } : undefined };
+}
+
+/**
+ * Builds the status of a cluster that no daemon has reported, from its repository and by asking its members directly.
+ * @param ofLease The problems that the repository's lease shows.
+ */
+async function storedCluster(
+  reading: RepositoryReading,
+  ofLease: readonly HealthProblem[],
+  context: StatusContext,
+): Promise<ShownCluster> {
+  const { options, language, specs } = context;
+  const { cluster: name, backups } = reading;
+  const own = specs.find((spec) => spec.name === name);
+  const isPresent = options.storeAsOf === undefined;
+  const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
+  const found = [
+    ...(reading.remote?.found ?? []),
+    ...(reading.replicas?.problems ?? []),
+    ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
+    ...(await findMemberDiskProblems(own, members, context)),
+    ...(own === undefined ? [] : await readStateProblems(context.stateDir)),
+    ...(await findHostProblems(own, backups, context.stateDir)),
+  ];
+  if (isPresent && reading.lease.state === 'held') {
+    const stateDir = options.stateDir ?? options.daemonStateDir ?? context.stateDir;
+    found.push(...findStandbyProblems(reading, stateDir), ...(await findEditedFile(stateDir, name)));
+  }
+  const seenAt = reading.status.repository?.writer?.seenAt;
+  const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
+  const facts = { ...reading.remote, recovery, backups, members, compared, found };
+  const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
+  const removed = isPresent && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
+  const judged = [...(removed.length === 0 ? ofLease : removed), ...ofCluster];
+  const isPlaceholderName = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
+  const problems = describeProblems(
+    judged,
+    isPlaceholderName ? undefined : name,
+    language,
+    checkDecryptionKey(reading, context),
+  );
+  const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
+  const { destinations = [] } = reading.replicas ?? {};
+  const status = {
+    cluster: name,
+    problems,
+    invariants,
+    last: {},
+    failures: [],
+    ...reading.status,
+    ...retentionOf(reading),
+    ...etcd,
+    ...(destinations.length > 0 && { destinations }),
+  };
+  const groups = judged.map((problem) => groupOf(problem));
+  return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
+}
+
+/**
+ * Checks whether the cluster was removed from this host's daemon. After a removal, a search by cluster name no longer finds the daemon. The
+ * daemon that the configuration file describes is therefore queried too.
+ */
+async function askWhetherRemoved(reading: RepositoryReading, context: StatusContext): Promise<HealthProblem[]> {
+  if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
+  const stateDir = context.options.daemonStateDir;
+  if (stateDir === undefined || stateDir === context.stateDir) return [];
+  const asked = await askServices({ nats: undefined, stateDir });
+  if (asked instanceof EtcdOpsError) return [];
+  if (asked.status.clusters.some(({ cluster }) => cluster === reading.cluster)) return [];
+  return await findRemovedCluster(reading, stateDir);
+}
+
+/** Builds the status of a cluster that the daemon or fleet has reported, and adds the information from its repository. */
+async function reportedCluster(
+  given: StatusAnswer['clusters'][number],
+  answer: ServicesAnswer,
+  members: HealthFacts['members'],
+  context: StatusContext,
+): Promise<ShownCluster> {
+  const { cluster: name, deletions } = given;
+  const { store: _, ...own } = given;
+  const found = context.readings.find(({ cluster }) => cluster === name);
+  // If the user did not specify the store, it is possible that only the daemon's or fleet's services have access to it. So if this host
+  // cannot read the store, use the services' report instead.
+  const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
+  const reading = isUsable === true ? found : undefined;
+  const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
+  const hostFailures = isOfHost ? await readHostFilesFailures(context.stateDir) : [];
+  const reported = { ...own, failures: [...hostFailures, ...(given.failures ?? [])] };
+  const { backups: read, pins, status: stored } = reading ?? {};
+  // Only the repository that a daemon writes to is compared with etcd. A copy, or a view with --store-as-of, is expected to lag.
+  const isActiveRepository = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
+  const backups =
+    isActiveRepository && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
+  const spec = answer.specs.find((one) => one.name === name);
+  const compared = spec && isActiveRepository ? await compareChain(spec, members, backups) : undefined;
+  const nowMs = Date.now();
+  const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
+  const facts = {
+    recovery,
+    report: context.isEmpty || answer.isChanging === true ? undefined : reportOf(reported, answer, pins),
+    members,
+    backups,
+    compared,
+    found: [
+      ...(await readStateProblems(context.stateDir)),
+      ...(await findEditedFile(context.stateDir, name)),
+      ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
+      ...(await findMemberDiskProblems(spec, members, context)),
+    ],
+  };
+  const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
+  const status = {
+    ...describeCluster(reported, nowMs, reading?.status ?? {}),
+    ...retentionOf(reading, spec),
+    ...(given.destinations && { destinations: withReceipts(given.destinations, reading?.replicas) }),
+    ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
+    ...(members === undefined ? {} : { etcd: describeMembers(members) }),
+    problems: describeProblems(judged, name, context.language, checkDecryptionKey(reading, context)),
+    invariants,
+  };
+  return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
+}
+
+/**
+ * Returns the problems of the etcd members' disks. A disk that cannot be measured causes only a note, because on some hosts the user cannot
+ * make it measurable.
+ */
+async function findMemberDiskProblems(
+  spec: ClusterSpec | undefined,
+  members: HealthFacts['members'],
+  { disk, options, tell }: StatusContext,
+): Promise<HealthProblem[]> {
+  if (spec === undefined || members === undefined || disk === undefined) return [];
+  const { problems, notes } = await judgeMemberDisks(members, etcdAccess(spec), disk);
+  if (options.output !== 'json') for (const note of notes) tell(note);
+  return problems;
+}
+
+/**
+ * Returns the retention policy. A running daemon's settings take precedence, because the policy recorded in the repository is only updated
+ * by the daemon's next task.
+ */
+function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec): Pick<ClusterStatus, 'retention'> {
+  const record = reading?.backups instanceof EtcdOpsError ? undefined : reading?.backups.record;
+  const retention = findRetention(typeof record === 'object' ? record : undefined, { spec, place: reading?.place });
+  return retention === undefined ? {} : { retention };
+}
+
+function checkDecryptionKey(
+  reading: RepositoryReading | undefined,
+  { options, stateDir }: StatusContext,
+): { lacksKey: boolean } {
+  const key = options.identityFile ?? options.identityCommand ?? readDaemonRecord(stateDir)?.identityFiles;
+  return { lacksKey: reading?.isEncrypted === true && key === undefined };
+}

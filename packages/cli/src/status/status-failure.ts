@@ -1,0 +1,107 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { shellLine } from '@etcd-ops/texts';
+import { ShownFailure } from '../failure/failure.ts';
+import type { ClusterStatus } from './cluster-status.ts';
+import type { StatusReading } from './read-status.ts';
+import { hasBackups } from './repository-status.ts';
+
+/**
+ * Returns the error with which `status` ends if no daemon or fleet has answered. It is the store's error if only the store keeps the command
+ * from knowing whether a daemon is active, and otherwise BUS_UNREACHABLE.
+ * @param isPrinted Whether the problems were printed as text. An error that is among them is not repeated.
+ */
+export function statusFailure(
+  { options, status, readings, stateDir, isFleet, isEmpty }: StatusReading,
+  { error, services }: NonNullable<StatusReading['unanswered']>,
+  { isPrinted }: { isPrinted: boolean },
+): Error {
+  const once = (shown: EtcdOpsError): Error => (isPrinted ? new ShownFailure(shown) : shown);
+  const ids = [status, ...status.clusters].flatMap(({ problems }) => problems.map(({ id }) => id));
+  if (isFleet) return 'failure' in services && !isEmpty ? once(error) : error;
+  if (services.state === 'forbidden' && ids.includes('services-unknown')) return once(error);
+  if (services.state === 'silent') return notAnswering(stateDir, error);
+  const lacking = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
+  const unread = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
+  if (unread instanceof EtcdOpsError && lacking.length === 0 && services.state !== 'exited') return once(unread);
+  if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon')))
+    return notActiveYet();
+  if (services.state === 'standby') return notTakenOver();
+  // The error has a `path` only if it says that no daemon is running in the state directory.
+  if (error.facts['path'] !== undefined && readings.some(hasBackups)) {
+    const ofHost = options.stateDir ?? options.daemonStateDir;
+    if (ofHost !== undefined || status.clusters.length === 1) return stoppedDaemon(status.clusters, ofHost);
+  }
+  // The default state directory is relevant only if the selected cluster has backups.
+  const isMeant =
+    options.stateDir !== undefined || status.clusters.some(({ cluster }) => cluster === options.clusterName);
+  if (isMeant && services.state !== 'forbidden') return error;
+  const shown = lacking
+    .map(({ cluster }) => cluster)
+    .filter((name) => status.clusters.some(({ cluster }) => cluster === name));
+  return noDaemon(shown);
+}
+
+function notActiveYet(): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: 'No daemon is active at the moment', zh: '目前没有活动守护进程' },
+    cause: new Error('A daemon is starting or stopping.'),
+    facts: { whyZh: '有守护进程正在启动或停止。' },
+    remedy: { en: 'Run the command again in a minute.', zh: '请一分钟后重新查询。' },
+  });
+}
+
+function notTakenOver(): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: 'The standby on this host has not become active', zh: '本机的备用守护进程尚未成为活动守护进程' },
+    cause: new Error('The standby is waiting until the store accepts writes and etcd responds.'),
+    facts: { whyZh: '它在等待存储可以写入且 etcd 有响应。' },
+    remedy: (surface) => ({
+      en: `Test the store and etcd with ${surface.command('check')}. The daemon's log shows what it is waiting for.`,
+      zh: `请用 ${surface.command('check')} 检查两者。守护进程的日志会说明它在等待什么。`,
+    }),
+  });
+}
+
+function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError(cause.code, {
+    message: { en: `The daemon of ${stateDir} does not respond`, zh: `${stateDir} 的守护进程没有响应` },
+    cause: new Error('Its NATS server is running, but the request for the status failed.', { cause }),
+    facts: { whyZh: '它的 NATS 服务器在运行，但状态查询失败。' },
+    remedy: {
+      en: 'Run the command again. If the daemon still does not respond, check its log and restart it.',
+      zh: '请重新查询。若仍无响应，请查看其日志并重启它。',
+    },
+  });
+}
+
+/** Returns the error for a stopped daemon. This error ends the output, so it repeats the command that fixes the most urgent problem. */
+function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
+  const names = clusters.map(({ cluster }) => cluster).join(', ');
+  const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
+  const first = urgent && `\`${shellLine(urgent.command)}\``;
+  const place = stateDir === undefined ? '' : ` (${stateDir})`;
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: `No daemon runs for ${names} on this host${place}`, zh: `本机没有守护进程在备份 ${names}${place}` },
+    cause: new Error('The daemon has stopped, or was never started on this host. You can restore without it.'),
+    facts: { whyZh: '它已停止，或从未在本机启动。恢复并不需要它。' },
+    remedy: {
+      en: `${first ? `Begin with the critical problem above: ${first}. ` : ''}To continue the backups, start \`etcd-ops snapshot\` or its service. If the daemon is already running, pass its --state-dir.`,
+      zh: `${first ? `请先处理上面的严重问题：${first}。` : ''}要继续备份，请启动 \`etcd-ops snapshot\` 或其服务；若它已在运行，请用 --state-dir 指定。`,
+    },
+  });
+}
+
+function noDaemon(clusters: readonly string[]): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message:
+      clusters.length > 0
+        ? { en: `No daemon runs for ${clusters.join(', ')}`, zh: `没有守护进程在备份 ${clusters.join('、')}` }
+        : { en: 'No daemon runs here, and no backups were found', zh: '此处没有守护进程在运行，也没有找到备份' },
+    cause: new Error('No daemon is registered for this user, and no repository has a record of an active daemon.'),
+    facts: { whyZh: '当前用户没有登记的守护进程，仓库中也没有其记录。' },
+    remedy: {
+      en: 'Specify the backups with --bucket, a daemon with --state-dir, or a fleet with --nats. `etcd-ops snapshot` starts a daemon.',
+      zh: '请用 --bucket 指定备份，用 --state-dir 指定守护进程，或用 --nats 指定多集群服务。`etcd-ops snapshot` 可启动守护进程。',
+    },
+  });
+}

@@ -1,0 +1,110 @@
+import { hostname } from 'node:os';
+import { placeOfPids, processStart, type Inventory, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
+import { expect, test } from 'vitest';
+import { isUnattended, judgeAbsence, judgeLease, type AbsentServices, type Lease } from './absent-daemon.ts';
+import { describeProblem } from './describe-problem.ts';
+
+const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
+const OWN_PROCESS = { place: placeOfPids(), pid: process.pid, start: processStart(process.pid)! };
+
+function writer(ageS: number, record: Partial<WriterRecord> = {}): WriterEntry {
+  const modifiedAtMs = NOW_MS - ageS * 1_000;
+  const seenAt = new Date(modifiedAtMs).toISOString();
+  const usual = { state: 'writes', host: 'cp1', process: { place: 'cp1', pid: 7, start: '1' }, timeline: 1 };
+  return { modifiedAtMs, record: { ...usual, seenAt, silentMs: 0, ttlMs: 180_000, ...record } } as WriterEntry;
+}
+
+function standby(host: string, { ageS = 60, canCapture = true } = {}) {
+  const modifiedAtMs = NOW_MS - ageS * 1_000;
+  return { version: 1, kind: 'standby', host, member: 'a1', ttlMs: 600_000, canCapture, modifiedAtMs } as const;
+}
+
+function leaseOf(writers: WriterEntry[], standbys: ReturnType<typeof standby>[] = [], deltas = [{}]): Lease {
+  const inventory = { timelines: [{ deltas }] } as unknown as Inventory;
+  return judgeLease({ inventory, writers, standbys }, NOW_MS);
+}
+
+const STOPPED = { state: 'ended', graceMs: 120_000 } as const;
+const LEASES = {
+  other: leaseOf([writer(10)]),
+  own: leaseOf([writer(10, { host: hostname(), process: OWN_PROCESS })]),
+  handover: leaseOf([writer(10, STOPPED)], [standby('cp2')]),
+  stopped: leaseOf([writer(10, STOPPED)], [standby('cp1')]),
+  expired: leaseOf([writer(181)], [standby('cp2')]),
+  unknown: { state: 'unknown' },
+} satisfies Record<string, Lease>;
+
+const failure = { code: 'BUS_UNREACHABLE', message: 'no access' };
+const { pid } = process;
+
+/** The columns are the leases above. `ok` is no problem and exit code 0, and `-` is no problem with a failure. */
+const MATRIX: [AbsentServices, string][] = [
+  [{ state: 'none' }, 'ok ok daemon-changing no-daemon no-daemon -'],
+  [{ state: 'standby' }, 'ok ok daemon-changing daemon-changing no-daemon -'],
+  [{ state: 'exited' }, '- - daemon-changing no-daemon no-daemon no-daemon'],
+  [{ state: 'changing', pid }, 'ok daemon-changing daemon-changing daemon-changing no-daemon daemon-changing'],
+  [{ state: 'silent', pid }, 'standby-down no-daemon no-daemon no-daemon no-daemon no-daemon'],
+  [{ state: 'forbidden', failure }, 'ok ok daemon-changing no-daemon no-daemon services-unknown'],
+  [{ state: 'fleet-silent' }, 'no-daemon no-daemon no-daemon no-daemon no-daemon no-daemon'],
+  [{ state: 'unreachable', failure }, 'no-daemon no-daemon no-daemon no-daemon no-daemon no-daemon'],
+  [
+    { state: 'refused', failure },
+    'services-unknown services-unknown daemon-changing+services-unknown no-daemon+services-unknown no-daemon+services-unknown services-unknown',
+  ],
+];
+
+test.each(MATRIX)('the problems beside %o', (services, expected) => {
+  const judged = Object.values(LEASES).map((lease) => {
+    const { problems, isNormal } = judgeAbsence(services, [lease]);
+    return problems.map(({ id }) => id).join('+') || (isNormal ? 'ok' : '-');
+  });
+  expect(judged.join(' ')).toBe(expected);
+});
+
+test.each([
+  ['45 s have passed', leaseOf([writer(45, STOPPED)], [standby('cp2')])],
+  ['the standby has expired', leaseOf([writer(10, STOPPED)], [standby('cp2', { ageS: 601 })])],
+  ['the standby cannot capture', leaseOf([writer(10, STOPPED)], [standby('cp2', { canCapture: false })])],
+  ['the cluster was removed', leaseOf([writer(10, { ...STOPPED, isRemoved: true })], [standby('cp2')])],
+  ['a refused daemon has only put its record back', leaseOf([writer(10, { state: 'ended' })], [standby('cp2')])],
+])('a stop is no handover if %s', (_, lease) => {
+  expect(judgeAbsence({ state: 'none' }, [lease]).problems).toMatchObject([{ id: 'no-daemon' }]);
+  expect(isUnattended(lease)).toBe(true);
+});
+
+test('a restarted daemon that claims the lease is not missing', () => {
+  const lease = leaseOf([writer(1, { state: 'claims' })]);
+  expect(judgeAbsence({ state: 'none' }, [lease]).problems).toMatchObject([{ id: 'daemon-changing' }]);
+  expect(isUnattended(lease)).toBe(false);
+});
+
+test('a host does not count on its own standby after that has exited', () => {
+  const lease = leaseOf([writer(10, STOPPED)], [standby(hostname())]);
+  expect(judgeAbsence({ state: 'exited' }, [lease]).problems).toMatchObject([{ id: 'no-daemon' }]);
+});
+
+test.each([
+  [LEASES.stopped, /^The daemon on cp1 has stopped/],
+  [LEASES.expired, /^The daemon on cp1 has not renewed its lease/],
+  [leaseOf([writer(10, { silentMs: 181_000 })]), /^The daemon on cp1 cannot reach etcd/],
+])('a workstation names the host of the daemon that has failed', (lease, message) => {
+  const { problems, isNormal } = judgeAbsence({ state: 'none' }, [lease]);
+  const described = problems.map((problem) => describeProblem(problem, { language: 'en' }));
+  expect(described).toMatchObject([{ severity: 'critical', message: expect.stringMatching(message) }]);
+  expect(isNormal).toBe(false);
+});
+
+test('of several repositories, only the one whose lease has expired lacks a daemon', () => {
+  expect(judgeAbsence({ state: 'none' }, [LEASES.other, LEASES.unknown, LEASES.expired])).toMatchObject({
+    problems: [],
+    ofClusters: [[], [], [{ id: 'no-daemon' }]],
+    isNormal: false,
+  });
+  expect(judgeAbsence({ state: 'none' }, [LEASES.other, LEASES.unknown]).isNormal).toBe(false);
+});
+
+test('a repository with one-off backups needs a daemon only if the caller expects one', () => {
+  const leases = [leaseOf([writer(900, { state: 'ended' })], [], [])];
+  expect(judgeAbsence({ state: 'none' }, leases).problems).toMatchObject([{ id: 'no-daemon' }]);
+  expect(judgeAbsence({ state: 'none' }, leases, { acceptsUnused: true }).problems).toEqual([]);
+});

@@ -1,0 +1,167 @@
+/**
+ * Decides whether a daemon backs up a cluster if no daemon or fleet has answered the caller. `status`, `check` and the console share it.
+ * The evidence is the lease in each repository, and what the caller's host shows about its own daemon. A lease that could not be read is
+ * no evidence that a daemon has failed.
+ */
+import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import type { Failure } from '@etcd-ops/bus';
+import {
+  etcdSilentMs,
+  isLiveWriter,
+  lastWriter,
+  placeOfPids,
+  type Inventory,
+  type StandbyRecord,
+  type WriterEntry,
+  type WriterRecord,
+} from '@etcd-ops/core';
+import { HANDOVER_MS, MEMBERS_SILENT_MS } from './health-limits.ts';
+import type { HealthProblem } from './problems/problem.ts';
+
+export type Lease =
+  /** `unknown`: the store cannot be read. `unused`: no daemon has written here, as in an off-site copy or with one-off backups. */
+  | { state: 'unknown' | 'unused' }
+  | { state: 'held'; host: string; holders: readonly WriterRecord[] }
+  /** The daemon has just released the lease. `successors` are the hosts that are expected to take it. */
+  | { state: 'released'; host: string; since: string; successors: readonly string[] }
+  /** `cut-off`: the daemon renews the lease, but cannot reach etcd. `ended`: it stopped cleanly. */
+  | { state: 'cut-off' | 'ended' | 'expired'; host: string; since: string };
+
+/** Why the caller has no report from a daemon or fleet. */
+export type AbsentServices =
+  /** No daemon belongs on this host, or it has exited, or it runs as a standby, which answers no requests. */
+  | { state: 'none' | 'exited' | 'standby' | 'fleet-silent' }
+  /** This host's daemon runs, but does not respond. `changing`: it has only just begun to start or to stop. */
+  | { state: 'changing' | 'silent'; pid: number }
+  /** The state directory belongs to another user (`forbidden`), or NATS `refused` the login or is `unreachable`. */
+  | { state: 'forbidden' | 'refused' | 'unreachable'; failure: Failure };
+
+export interface Absence {
+  /** The problems of the daemon or fleet as a whole. */
+  problems: HealthProblem[];
+  /** The problems of each cluster, in the order of the leases. A problem that all clusters have is in `problems` instead. */
+  ofClusters: HealthProblem[][];
+  /** Whether every cluster is known to be backed up, and no daemon or fleet that should respond has failed to. */
+  isNormal: boolean;
+}
+
+interface LeaseRecords {
+  inventory: Pick<Inventory, 'timelines'>;
+  writers: readonly WriterEntry[];
+  standbys: readonly (StandbyRecord & { modifiedAtMs: number })[];
+}
+
+/** Returns the state of a repository's lease. `nowMs` must be by the same clock as the modification times of the records. */
+export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs: number): Lease {
+  const live = writers
+    .filter((entry) => isLiveWriter(entry, nowMs))
+    .toSorted((a, b) => b.modifiedAtMs - a.modifiedAtMs);
+  const running = live.filter(({ record }) => record.state === 'writes');
+  const holders = running.filter((entry) => etcdSilentMs(entry) <= MEMBERS_SILENT_MS).map(({ record }) => record);
+  if (holders[0] !== undefined) return { state: 'held', host: holders[0].host, holders };
+  if (running[0] !== undefined)
+    return { state: 'cut-off', host: running[0].record.host, since: running[0].record.seenAt };
+  // A restarted daemon replaces its own record with a claim, so the claim may be the only record.
+  const last = lastWriter(writers) ?? live[0];
+  const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
+  if (last === undefined || !(hasDeltas || writers.some(({ record }) => record.state === 'writes'))) {
+    return { state: 'unused' };
+  }
+  const { host, state, graceMs, isRemoved } = last.record;
+  const since = new Date(last.modifiedAtMs).toISOString();
+  const claiming = live.map(({ record }) => record.host);
+  if (state === 'writes') return { state: 'expired', host, since };
+  const isRecent = graceMs !== undefined && isRemoved !== true && nowMs - last.modifiedAtMs < HANDOVER_MS;
+  if (!isRecent && claiming.length === 0) return { state: 'ended', host, since };
+  const waiting = standbys
+    .filter((one) => one.host !== host && one.canCapture !== false && nowMs - one.modifiedAtMs <= one.ttlMs)
+    .map((one) => one.host);
+  return { state: 'released', host, since, successors: [...claiming, ...waiting] };
+}
+
+/** Returns whether the repository shows that no daemon is in contact with etcd. Only then is a silent etcd evidence of an outage. */
+export function isUnattended(lease: Lease): boolean {
+  return lease.state === 'released' ? lease.successors.length === 0 : !['held', 'unknown'].includes(lease.state);
+}
+
+/**
+ * Returns the problems that follow if no daemon or fleet has answered. That is normal on a standby or a workstation while another host holds
+ * the lease.
+ * @param acceptsUnused Whether a repository to which no daemon has ever written is in order.
+ */
+export function judgeAbsence(
+  services: AbsentServices,
+  leases: readonly Lease[],
+  { acceptsUnused = false } = {},
+): Absence {
+  const known = leases.length > 0 ? leases : [{ state: 'unused' } as const];
+  const own = judgeAsked(services, known);
+  const isExpectedToAnswer = ['silent', 'fleet-silent', 'refused', 'unreachable', 'exited'].includes(services.state);
+  const isNormal = !isExpectedToAnswer && known.every(({ state }) => state === 'held');
+  // Without access to the daemon, a repository without a lease may simply be the wrong one.
+  const isUnusedFine = acceptsUnused || 'failure' in services || services.state === 'changing';
+  const each = known.map((lease) =>
+    own?.id === 'no-daemon' || (lease.state === 'unused' && isUnusedFine) ? [] : judgeHolder(lease, services),
+  );
+  const [first] = each[0]!;
+  const isOfAll = first !== undefined && each.every(([problem]) => problem?.id === first.id);
+  if (!isOfAll) return { problems: own === undefined ? [] : [own], ofClusters: each, isNormal };
+  // The host of one cluster's last daemon says nothing about the other clusters.
+  const isSame = each.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
+  const ofAll: HealthProblem = isSame || first.id !== 'no-daemon' ? first : { id: 'no-daemon', facts: {} };
+  const problems = own === undefined || own.id === 'daemon-changing' ? [ofAll] : [ofAll, own];
+  return { problems, ofClusters: leases.map(() => []), isNormal };
+}
+
+/** Returns the problem of the daemon or fleet that the caller has asked. */
+function judgeAsked(services: AbsentServices, leases: readonly Lease[]): HealthProblem | undefined {
+  switch (services.state) {
+    case 'fleet-silent':
+      return { id: 'no-daemon', facts: { state: 'fleet-silent' } };
+    case 'unreachable':
+      return { id: 'no-daemon', facts: { unreached: services.failure } };
+    case 'forbidden':
+    case 'refused': {
+      const isShownByLeases = leases.some(({ state }) => state !== 'unknown' && state !== 'unused');
+      if (services.state === 'forbidden' && isShownByLeases) return undefined;
+      return { id: 'services-unknown', facts: { services: [], unreached: services.failure } };
+    }
+    case 'changing':
+      return isHeldByOthers(leases, services.pid) ? undefined : { id: 'daemon-changing', facts: {} };
+    case 'silent':
+      // The lease of a hung daemon stays valid for a few minutes, so only another daemon's lease shows that the backups continue.
+      return isHeldByOthers(leases, services.pid)
+        ? { id: 'standby-down', facts: { host: hostname(), isHung: true } }
+        : { id: 'no-daemon', facts: {} };
+    case 'exited':
+      return leases.every(({ state }) => state === 'unknown') ? { id: 'no-daemon', facts: {} } : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function isHeldByOthers(leases: readonly Lease[], ownPid: number): boolean {
+  const isOther = ({ process, host }: WriterRecord): boolean =>
+    process !== undefined && (process.pid !== ownPid || (process.place !== placeOfPids() && host !== hostname()));
+  return leases.every((lease) => lease.state === 'held' && lease.holders.some(isOther));
+}
+
+/** Returns the problem that one lease shows. */
+function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProblem[] {
+  if (lease.state === 'held' || lease.state === 'unknown') return [];
+  const since = 'since' in lease ? { since: lease.since } : {};
+  if (lease.state === 'released') {
+    const successors = lease.successors.filter((host) => local !== 'exited' || host !== hostname());
+    if (successors.length > 0 || local === 'standby' || local === 'changing') {
+      return [{ id: 'daemon-changing', ...since, facts: { releasedBy: lease.host } }];
+    }
+  }
+  if (lease.state === 'cut-off')
+    return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state: 'cut-off' } } }];
+  if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
+  if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
+  if (local === 'exited' || !('host' in lease)) return [{ id: 'no-daemon', facts: {} }];
+  const state = lease.state === 'expired' ? 'expired' : 'ended';
+  return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state } } }];
+}
