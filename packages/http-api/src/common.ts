@@ -10,6 +10,10 @@ export const problemSchema = z.object({
   title: z.string().describe('What failed'),
   status: z.int(),
   detail: z.string().describe('Why'),
+  isDetailOmitted: z
+    .literal(true)
+    .exactOptional()
+    .describe('Set if `title` gives the cause, so that `detail` is not shown'),
   code: z.string().describe('The error code, which is the same as on the command line'),
   remedy: z.string().describe('What to do'),
   needs: z

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { revisionSchema, timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
+import { problemSchema } from './common.ts';
 
 /**
  * The states of a cluster, worst first, each with its urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. Changes are
@@ -36,6 +37,7 @@ export const describedFailureSchema = z.object({
   code: z.string(),
   title: z.string(),
   detail: z.string(),
+  isDetailOmitted: problemSchema.shape.isDetailOmitted,
   remedy: z.string(),
 });
 export type DescribedFailure = z.infer<typeof describedFailureSchema>;

@@ -53,6 +53,28 @@ test('raw OpenSSL errors are not shown as the reason', () => {
   expect(lines[1]).toBe('  why: The TLS handshake with etcd failed.');
 });
 
+test.for([
+  { message: { en: 'The database is filled by current keys', zh: '数据库被现存的 key 占满' } },
+  { message: 'The database is filled by current keys', remedy: { en: 'Delete keys.', zh: '请删除 key。' } },
+])('the general cause is left out of the text of an error that gives its own (%#)', (details) => {
+  const error = EtcdOpsError.relayed('DEFRAG_REFUSED', details);
+  expect(told(error).lines[1]).toMatch(/^ {2}do: /);
+  expect(told(error, CHINESE).lines[1]).toMatch(details.remedy === undefined ? /^ {2}处理：/ : /^ {2}原因：/);
+  const { error: document } = JSON.parse(told(error, { language: 'en', format: 'json' }).lines[0]!);
+  expect(Object.keys(document)).toEqual(['code', 'exitCode', 'message', 'why', 'remedy', 'retriable']);
+  expect(document.why).toBe(ERROR_CODES.DEFRAG_REFUSED.cause);
+  const caused = EtcdOpsError.relayed('DEFRAG_REFUSED', { ...details, cause: new Error('m1 is full') });
+  expect(told(caused).lines[1]).toBe('  why: m1 is full');
+});
+
+test('the advice of Node.js on its own flags is not shown', () => {
+  const cause = new Error(
+    'unable to verify the first certificate; if the root CA is installed locally, try running Node.js with --use-system-ca',
+  );
+  const { lines } = told(new EtcdOpsError('STORE_TLS', { message: 'a', cause }));
+  expect(lines[1]).toBe('  why: unable to verify the first certificate');
+});
+
 test('several usage mistakes are reported together', () => {
   const { exitCode, lines } = told(
     new UsageError([

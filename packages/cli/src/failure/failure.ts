@@ -9,7 +9,13 @@ import {
   generalRemedy,
 } from '@etcd-ops/core';
 import { UsageError, withShownTimes, type Language, type UsageProblem } from '@etcd-ops/texts';
-import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
+import {
+  describeFailure,
+  failureInLanguage,
+  failureTexts,
+  generalTexts,
+  type FailureDescription,
+} from '@etcd-ops/texts/failures';
 import { isCancelBySignal } from '../output/cancel-on-signal.ts';
 import { FAILURE_TEXTS } from './failure-texts.ts';
 
@@ -76,25 +82,20 @@ export function reportFailure(
     output.write(report(texts.unexpected, [...lines, texts.end('unexpected', UNEXPECTED_EXIT_CODE)]));
     return UNEXPECTED_EXIT_CODE;
   }
-  const { message, why, remedy } = describeFailure(error, language);
+  const { message, why, remedy, isWhyOmitted } = describeFailure(error, language);
   if (error.facts['isStep'] !== undefined) {
     // A recovery that waits for the operator has not failed. Its exit code is still not 0, so that scripts know that it is unfinished.
-    const cause = error.cause === undefined ? [] : [texts.why(why)];
+    const cause = error.cause === undefined || isWhyOmitted ? [] : [texts.why(why)];
     output.write(report(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
     return error.exitCode;
   }
-  const isEmpty = why === generalTexts(error.code).why[language] && explainsItself(error);
-  const lines = [...(isEmpty ? [] : [texts.why(why)]), texts.remedy(remedy), ...texts.original(originalText(error))];
+  const lines = [
+    ...(isWhyOmitted ? [] : [texts.why(why)]),
+    texts.remedy(remedy),
+    ...texts.original(originalText(error)),
+  ];
   output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;
-}
-
-/**
- * Returns whether to omit the standard explanation that belongs to the error code. For example, when a search finds no deletion, the
- * standard explanation would wrongly suggest that backups are lost.
- */
-function explainsItself({ code, facts }: EtcdOpsError): boolean {
-  return ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['deletions'] === 0;
 }
 
 function withKnownCause(thrown: unknown): unknown {
@@ -174,7 +175,7 @@ function failureDocument(error: unknown, language: Language): FailureDocument {
     };
   }
   const { code, exitCode, retriable } = error;
-  const described = (one: Language): FailureDescription => describeFailure(error, one);
+  const described = (one: Language): FailureDescription => failureInLanguage(failureTexts(error), one);
   return { code, exitCode, ...described(DOCUMENT_LANGUAGE), retriable, ...localizedField(described, language) };
 }
 

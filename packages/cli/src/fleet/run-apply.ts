@@ -151,8 +151,8 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
     shouldRetry: (error) => isRetriable(error) && !(error instanceof NatsCapacityError),
     deadlineMs: options.wait,
     onRetry: ({ error }) => {
-      const { message, why } = describeFailure(error as EtcdOpsError);
-      const reason = `${message} (${why})`;
+      const { message, why, isWhyOmitted } = describeFailure(error as EtcdOpsError);
+      const reason = isWhyOmitted ? message : `${message} (${why})`;
       if (reason === lastReason) return;
       lastReason = reason;
       const seconds = options.wait / 1000;

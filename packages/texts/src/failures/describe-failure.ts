@@ -19,10 +19,12 @@ export interface FailureDescription {
   message: string;
   why: string;
   remedy: string;
+  /** Set if text for people leaves out `why`, because the message already gives the cause. Programs still get that field. */
+  isWhyOmitted?: true;
 }
 
 /** A `FailureDescription` in both languages. */
-export type FailureTexts = Readonly<Record<keyof FailureDescription, LocalizedText>>;
+export type FailureTexts = Readonly<Record<'message' | 'why' | 'remedy', LocalizedText>>;
 
 export function failureInLanguage({ message, why, remedy }: FailureTexts, language: Language): FailureDescription {
   return {
@@ -33,7 +35,19 @@ export function failureInLanguage({ message, why, remedy }: FailureTexts, langua
 }
 
 export function describeFailure(error: EtcdOpsError, language: Language = 'en'): FailureDescription {
-  return failureInLanguage(failureTexts(error), language);
+  const texts = failureTexts(error);
+  const isWhyOmitted =
+    texts.why[language] === generalTexts(error.code).why[language] && explainsItself(error)[language];
+  return { ...failureInLanguage(texts, language), ...(isWhyOmitted && { isWhyOmitted }) };
+}
+
+/**
+ * Returns whether an error was worded for its own case, so that its message gives the cause. The general cause of its code describes the
+ * code's most common case, and may contradict it. A Chinese message that is built from the code still needs that code's cause.
+ */
+function explainsItself({ code, facts, remedy }: EtcdOpsError): Record<Language, boolean> {
+  const isOwnMessage = ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['messageZh'] !== undefined;
+  return { en: isOwnMessage || remedy !== generalRemedy(code), zh: isOwnMessage };
 }
 
 /**

@@ -217,5 +217,6 @@ export function describeStanding(failure: ClusterReport['failures'][number], des
   }
   const error = EtcdOpsError.relayed(code as ErrorCode, { message, ...(remedy === undefined ? {} : { remedy }) });
   const described = describe(error);
-  return { of, at, code, title: described.message, detail: described.why, remedy: described.remedy };
+  const omitted = described.isWhyOmitted && { isDetailOmitted: described.isWhyOmitted };
+  return { of, at, code, title: described.message, detail: described.why, ...omitted, remedy: described.remedy };
 }

@@ -41,8 +41,9 @@ export function problemOf(thrown: unknown, language: Language, describe: Describ
   return refusal.needs === undefined ? described : { ...described, needs: refusal.needs };
 }
 
-function problem(code: string, status: number, { message, why, remedy }: FailureDescription): Problem {
-  return { type: `urn:etcd-ops:error:${code}`, title: message, status, detail: why, code, remedy };
+function problem(code: string, status: number, { message, why, remedy, isWhyOmitted }: FailureDescription): Problem {
+  const omitted = isWhyOmitted && { isDetailOmitted: isWhyOmitted };
+  return { type: `urn:etcd-ops:error:${code}`, title: message, status, detail: why, ...omitted, code, remedy };
 }
 
 /** Returns the first language of Accept-Language that the console supports. */

@@ -1,4 +1,4 @@
-import type { Right } from '@etcd-ops/http-api';
+import type { Problem, Right } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { useKnownSession } from '../access/session.ts';
 import { useAccessTexts } from '../access/texts.ts';
@@ -22,6 +22,11 @@ export function useNoAnswerRemedy(): string {
  */
 export function lacksKey(error: Error | null): boolean {
   return error instanceof ApiProblem && error.problem.code === 'IDENTITY_MISSING';
+}
+
+/** Returns the cause of an error, or an empty text if its title already gives the cause. */
+export function shownDetail(error: Pick<Problem, 'title' | 'detail' | 'isDetailOmitted'>): string {
+  return error.isDetailOmitted === true || error.detail === error.title ? '' : error.detail;
 }
 
 /** Shows an error with its cause and remedy. */
@@ -48,7 +53,7 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
         <strong>
           <Prose text={described.title} />
         </strong>
-        {described.detail !== described.title && (
+        {shownDetail(described) !== '' && (
           <p>
             <Prose text={described.detail} />
           </p>

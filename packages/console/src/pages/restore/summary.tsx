@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { Failure, Waiting } from '../parts/failure.tsx';
+import { Failure, shownDetail, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { formatBytes, shellCommand } from '@etcd-ops/texts';
@@ -170,8 +170,7 @@ export function RestoreProgress(props: {
         <p className="plan-warning">
           <Icon sign="bad" />
           <span>
-            <strong>{failure.title}</strong>{' '}
-            <Prose text={`${failure.detail === failure.title ? '' : failure.detail} ${failure.remedy}`} />
+            <strong>{failure.title}</strong> <Prose text={`${shownDetail(failure)} ${failure.remedy}`} />
           </span>
         </p>
       )}

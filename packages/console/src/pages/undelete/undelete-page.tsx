@@ -12,7 +12,7 @@ import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
 import { CommandBlock } from '../parts/command-line.tsx';
-import { Failure, Waiting } from '../parts/failure.tsx';
+import { Failure, shownDetail, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
@@ -348,12 +348,12 @@ function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, childr
 }
 
 /** Explains why the page offers only the command, and how to enable the button. */
-export function Hindrance({ title, detail, remedy }: Problem): ReactNode {
+export function Hindrance(problem: Problem): ReactNode {
   return (
     <section className="hindrance">
-      <h3>{title}</h3>
+      <h3>{problem.title}</h3>
       <p className="soft small">
-        <Prose text={`${detail} ${remedy}`} />
+        <Prose text={`${shownDetail(problem)} ${problem.remedy}`} />
       </p>
     </section>
   );
