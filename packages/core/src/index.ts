@@ -252,6 +252,8 @@ export {
   sendWarnings,
   sentWarningsOn,
   Warning,
+  warningsAtStage,
+  type RestoreStage,
   type SentWarnings,
   type SeenRevision,
   type UnstoredChanges,

@@ -28,6 +28,24 @@ const howToStore = ({ hosts = [] }: { hosts?: string[] }): string =>
     ? '请保留 NATS 的数据，让 etcd-ops 的各项服务运行'
     : `请保留 ${hosts.join('、')} 上的状态目录，在恢复后的 etcd 接受写入之前启动该主机及其 etcd-ops 服务（该服务无需 etcd）`;
 
+type EndFacts = Omit<WarningFacts<'writerSilent'>, 'heard'>;
+
+function adviceOnUnstored(facts: EndFacts, say: Surface): string {
+  const { stage, revision, hosts = [] } = facts;
+  if (stage === undefined) return '';
+  const holder = hosts.length === 0 ? 'NATS 的数据' : `${hosts.join('、')} 上的状态目录`;
+  return {
+    planned: `要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`,
+    restored: `要把它们存入备份，${howToStore(facts)}。`,
+    recovered: `恢复后的集群不含 revision ${revision} 之后的变更。若需要它们，请保留 ${holder}和 etcd 的旧数据。`,
+  }[stage];
+}
+
+function unstoredHeadline({ stage }: EndFacts, isCertain: boolean): string {
+  if (stage === 'planned' || stage === 'restored') return `${isCertain ? '' : '可能'}缺少最新的变更`;
+  return `最新的变更${isCertain ? '' : '可能'}不在备份中`;
+}
+
 const megabytes = (bytes: number): string =>
   `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
@@ -65,23 +83,32 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   changesNotStored: (facts, say) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
     const place = hosts.length === 0 ? 'NATS 中' : `${hosts.join(' 或 ')} 上`;
-    const remedy = `变更可能仍在 ${place}等待上传，也可能只存在于 etcd 自己的数据中。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`;
+    const advice = adviceOnUnstored(facts, say);
+    const whereabouts =
+      facts.stage === 'recovered' ? '' : `变更可能仍在 ${place}等待上传，也可能只存在于 etcd 自己的数据中。`;
     if (reached !== undefined) {
-      return `缺少最新的变更：etcd 在 ${reached.at} 已到达 revision ${reached.revision}，而${backupsEnd(facts)}${reason && `；原因：${reason}`}。${remedy}`;
+      return `${unstoredHeadline(facts, true)}：etcd 在 ${reached.at} 已到达 revision ${reached.revision}，而${backupsEnd(facts)}${reason && `；原因：${reason}`}。${whereabouts}${advice}`;
     }
-    if (isPaused === true) return `可能缺少最新的变更：捕获已暂停（${reason}），${backupsEnd(facts)}。${remedy}`;
+    if (isPaused === true) {
+      return `${unstoredHeadline(facts, false)}：捕获已暂停（${reason}），${backupsEnd(facts)}。${whereabouts}${advice}`;
+    }
     const missing =
       captured === undefined
-        ? `可能缺少最新的变更：revision ${revision} 之后捕获的内容`
+        ? `revision ${revision} 之后捕获的内容`
         : captured.timeline === timeline
-          ? `缺少最新的变更：revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
-          : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
-    return `${missing}尚未上传（${reason}）。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
+          ? `revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
+          : `时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
+    return `${unstoredHeadline(facts, captured !== undefined)}：${missing}尚未上传（${reason}）。${advice}`;
   },
-  writerUnreachable: ({ cluster, place, reason, heard }) =>
-    `${cluster} 最新的变更可能仍在 ${place} 中等待上传，因而不在此结果中（${reason}）。守护进程或多集群部署恢复运行后会上传它们，因此请在恢复后的 etcd 接受写入之前启动它。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
-  writerSilent: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待上传，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。此后，只有 etcd 自己的数据可能包含更多变更。`,
+  writerUnreachable: ({ cluster, place, reason, heard, stage }) => {
+    const advice =
+      stage === 'planned' || stage === 'restored'
+        ? '守护进程或多集群部署恢复运行后会上传它们，因此请在恢复后的 etcd 接受写入之前启动它。'
+        : '';
+    return `${cluster} 最新的变更可能仍在 ${place} 中等待上传，因而不在此结果中（${reason}）。${advice}${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`;
+  },
+  writerSilent: (facts, say) =>
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后若有变更，它们可能仍在等待上传，也可能只存在于 etcd 自己的数据中。${adviceOnUnstored(facts, say)}`,
   writerWithoutEtcd: (facts) =>
     `${facts.heard.host} 上的守护进程最后一次收到 etcd 的响应是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
   timeInFuture: ({ time }) =>

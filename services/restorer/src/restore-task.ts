@@ -11,6 +11,7 @@ import {
   writtenLeases,
   type RestoreAroundReport,
   distinctWarnings,
+  warningsAtStage,
 } from '@etcd-ops/core';
 import { z } from 'zod';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
@@ -149,7 +150,7 @@ async function restoreInto(
     files: Object.keys(startTexts[index]!),
   }));
   const { beforeDelete, changes, freshness, plan } = planned;
-  const missing = plan.warnings.find(({ id }) => id === 'changesNotStored');
+  const missing = warningsAtStage(plan.warnings, 'restored').find(({ id }) => id === 'changesNotStored');
   let expiresAt: string | undefined;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
     if (expiryMs > 0) expiresAt ??= new Date(Date.now() + expiryMs).toISOString();

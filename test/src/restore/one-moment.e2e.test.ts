@@ -11,7 +11,7 @@ const FAULT_HOOK = import.meta.resolve('../chaos/world/fault-hook.ts');
 /** Deltas record times to the second, so two writes need more than that between them. */
 const APART_MS = 1_500;
 const WARNINGS: Partial<Record<WarningId, RegExp>> = {
-  changesNotStored: /THE NEWEST CHANGES/,
+  changesNotStored: /THE NEWEST CHANGES|The newest changes (are not|may not be) in the backups/,
   writerUnreachable: /may still be waiting for upload/,
   timeInFuture: /THE TIME IS IN THE FUTURE/,
   clocksDiffer: /THE TIME MAY BE WRONG/,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   countDoubts,
   distinctWarnings,
+  warningsAtStage,
   EtcdOpsError,
   moveAside,
   Warning,
@@ -55,7 +56,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
     const warnings = [
       ...notes,
       ...olderStateWarnings(report, plan.newest),
-      ...distinctWarnings(planned, report.warnings),
+      ...warningsAtStage(distinctWarnings(planned, report.warnings), 'restored'),
     ];
     return { ...plan, movedTo: moved.map(({ to }) => to), report, ...(freshness && { freshness }), warnings };
   } catch (error) {

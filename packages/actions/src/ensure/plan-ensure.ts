@@ -277,7 +277,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   // If the backups end before the newest revision that the daemon captured, refuse the restore unless the request allows this.
   const to = wantedMoment(request);
   const records = await readDaemonRecords({ store: backups.store, inventory }, signal);
-  const options = { allowOlder: request.allowOlder, records, signal };
+  const options = { allowOlder: request.allowOlder, records, stage: 'planned' as const, signal };
   const plan =
     backups.kind === 'foreign' ? planRestore(inventory, to, options) : (await resolveMoment(backups, to, options)).plan;
   const { writers } = records;

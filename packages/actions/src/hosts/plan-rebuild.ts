@@ -9,6 +9,7 @@ import {
   readDiskSpace,
   requireIdentity,
   type Warning,
+  warningsAtStage,
   WAL_START_BYTES,
 } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
@@ -111,11 +112,12 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
 }
 
 /**
- * Returns the warnings of a recovery. If `isDone` is set, the warning about v2 keys refers to the directory to which the old data was
- * moved.
+ * Returns the warnings of a recovery. If `isDone` is set, they say what was lost, and to which directory the old v2 keys were moved.
  */
 export function rebuildWarnings({ warnings, v2, record }: RebuildPlan, isDone: boolean): Warning[] {
-  const open = warnings.filter(({ id }) => !isDone || id !== 'encryptionKeysUnread');
+  const open = isDone
+    ? warningsAtStage(warnings, 'recovered').filter(({ id }) => id !== 'encryptionKeysUnread')
+    : warnings;
   return v2 === undefined ? open : [...open, warningOfFinding(v2, v2.keptAs ?? (isDone ? record.token : undefined))];
 }
 

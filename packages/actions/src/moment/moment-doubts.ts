@@ -1,4 +1,4 @@
-import { skewAt, Warning, type Inventory, type RestorePlan, type WarningId } from '@etcd-ops/core';
+import { skewAt, Warning, warningsAtStage, type Inventory, type RestorePlan, type WarningId } from '@etcd-ops/core';
 import { isInFuture } from '@etcd-ops/texts';
 import { alarmPins, DELETION_ALARM_MS } from '@etcd-ops/health';
 import type { WantedMoment } from '../restore/restore-request.ts';
@@ -20,6 +20,8 @@ const DOUBTS: readonly WarningId[] = [
 export interface DoubtOptions {
   /** The records of the daemons, if the caller has read them. */
   records?: DaemonRecords | undefined;
+  /** Set for a restore, whose warnings then advise how to get the changes that are missing from the backups. */
+  stage?: 'planned';
   nowMs?: number | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -35,7 +37,7 @@ export async function momentDoubts(
   backups: ListedBackups,
   to: WantedMoment,
   found: State,
-  { records: given, nowMs = Date.now(), signal }: DoubtOptions = {},
+  { records: given, stage, nowMs = Date.now(), signal }: DoubtOptions = {},
 ): Promise<Warning[]> {
   // A revision or a backup name identifies the state exactly, so no warning is needed, even after an accidental deletion.
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
@@ -54,7 +56,7 @@ export async function momentDoubts(
     if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
   }
   if (to.kind === 'time' || to.kind === 'latest') doubts.push(...deletionWarnings(inventory, found, nowMs));
-  return doubts;
+  return warningsAtStage(doubts, stage);
 }
 
 /** Returns the latest time at which etcd is known to have still been at the given revision. */

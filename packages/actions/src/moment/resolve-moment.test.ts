@@ -101,7 +101,13 @@ test.for(['open', 'repository'] as const)('an undelete that begins with %s flush
   const repository = await sampleBackups(scratch.file('backups'));
   const steps: string[] = [];
   const backups = flushedBackups(
-    { open: async () => steps.push('open') as never, repository: async () => repository as never },
+    {
+      open: async () => {
+        steps.push('open');
+        return { facts: { timeline: 1, revision: 0 } } as never;
+      },
+      repository: async () => repository as never,
+    },
     async () => {
       await setImmediate();
       steps.push('flush');
@@ -115,7 +121,9 @@ test.for(['open', 'repository'] as const)('an undelete that begins with %s flush
   }
   await backups.open({ kind: 'latest' } as never);
   await backups.repository(true);
-  expect(steps).toEqual(['flush', 'changesNotStored', 'open']);
+  expect(steps).toEqual(
+    first === 'open' ? ['flush', 'open', 'changesNotStored'] : ['flush', 'changesNotStored', 'open'],
+  );
 });
 
 test('a time is in doubt while a clock was wrong, and after the first deletion of its own timeline', async () => {

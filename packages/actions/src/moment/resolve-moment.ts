@@ -3,6 +3,7 @@ import {
   lazily,
   planRestoreFrom,
   restorableRanges,
+  warningsAtStage,
   type RestorePlan,
   type UnstoredChanges,
 } from '@etcd-ops/core';
@@ -65,6 +66,6 @@ export async function resolveMoment(
     // If the requested revision is before the end of the backups, changes that are missing after that end do not explain the error.
     const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
     const records = isEarlier ? undefined : await readRecords();
-    throw explainByUnstored(error, unstoredWarnings(backups, records, options.nowMs));
+    throw explainByUnstored(error, warningsAtStage(unstoredWarnings(backups, records, options.nowMs), options.stage));
   }
 }

@@ -1,4 +1,12 @@
-import { readInventory, renewStandby, type StandbyRecord, type WriterRecord } from '@etcd-ops/core';
+import {
+  readInventory,
+  renewStandby,
+  type StandbyRecord,
+  type WriterRecord,
+  newWarnings,
+  warningsAtStage,
+  type Moment,
+} from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { warningTexts } from '@etcd-ops/texts';
@@ -55,7 +63,10 @@ async function doubtsOf(scene: Scene) {
 async function planOf(scene: Scene) {
   await using scratch = tempDir();
   const backups = { kind: 'repository', ...(await backupsOf(scratch.file('backups'), scene)) } as const;
-  await using planned = await planClusterRestore({ to: { kind: 'latest' } }, { backups, nowMs: Date.parse(at(10)) });
+  await using planned = await planClusterRestore(
+    { to: { kind: 'latest' } },
+    { backups, nowMs: Date.parse(at(scene.second ?? 10)) },
+  );
   return { freshness: planned.freshness, plan: planned.plan };
 }
 
@@ -151,14 +162,35 @@ test.for<[string, Scene]>([
   }
 });
 
-test.for<Scene>([{ second: 66 }, { writer: DUE }, { unstored: { ...LEFT, leftAt: at(5) } }])(
-  'a lost host is to be started before the restored etcd takes writes (%#)',
-  async (scene) => {
-    const { en, zh } = warningTexts((await doubtsOf(scene))[0]!);
+const LOST_HOST: Scene[] = [{ second: 66 }, { writer: DUE }, { unstored: { ...LEFT, leftAt: at(5) } }];
+
+test.for(LOST_HOST)('a lost host is to be started before the restored etcd takes writes (%#)', async (scene) => {
+  const { warnings } = (await planOf(scene)).plan;
+  for (const [warning] of [warnings, warningsAtStage(warnings, 'restored')]) {
+    const { en, zh } = warningTexts(warning!);
     expect(en).toMatch(/start .*before a restored etcd accepts writes/);
     expect(zh).toContain('接受写入之前启动');
-  },
-);
+  }
+});
+
+test.for(LOST_HOST)('a read and a finished recovery give no advice for a restore (%#)', async (scene) => {
+  const recovered = warningsAtStage((await planOf(scene)).plan.warnings, 'recovered');
+  for (const [warning] of [await doubtsOf(scene), recovered]) {
+    const { en, zh } = warningTexts(warning!);
+    expect(en).toContain('cp1');
+    expect(en).not.toMatch(/MISSING|repeat|restored etcd/);
+    expect(zh).not.toMatch(/重新执行|接受写入之前/);
+  }
+});
+
+test('only the plan of a restore advises repeating the command', async () => {
+  const { warnings } = (await planOf({ writer: DUE })).plan;
+  const restored = warningsAtStage(warnings, 'restored');
+  expect(String(warnings)).toMatch(/^THE NEWEST CHANGES ARE MISSING.*repeat this command/);
+  expect(String(restored)).toMatch(/^THE NEWEST CHANGES ARE MISSING: etcd had reached revision 9(?!.*repeat)/);
+  expect(newWarnings(restored, warnings)).toEqual([]);
+  expect(String(warningsAtStage(warnings, 'recovered'))).toContain('does not have changes made after revision 5');
+});
 
 test('a pause is a doubt although no later revision is known', async () => {
   expect(String(await doubtsOf({ unstored: { ...STORED, isPaused: true } }))).toContain('is paused (no room)');
@@ -184,4 +216,19 @@ test('an undelete without a daemon learns once what its search lacks', async () 
   expect(warn).not.toHaveBeenCalled();
   await Promise.all([backups.repository(true), backups.repository(true)]);
   expect(warn.mock.calls).toMatchObject([[{ id: 'changesNotStored' }]]);
+});
+
+test.for([
+  [4, 0],
+  [5, 1],
+])('after a failed upload, an undelete from revision %i gets %i warnings', async ([revision, count]) => {
+  await using scratch = tempDir();
+  const repository = { ...(await backupsOf(scratch.file('backups'), {})), identities: undefined };
+  const warn = vi.fn<() => void>();
+  const open = async () => ({ facts: { timeline: 1, revision } }) as Moment;
+  const flush = async () => ({ reason: 'the store is full' });
+  const backups = flushedBackups({ open, repository: async () => repository }, flush, warn);
+  await backups.repository(false);
+  await backups.open({ revision });
+  expect(warn).toHaveBeenCalledTimes(count!);
 });

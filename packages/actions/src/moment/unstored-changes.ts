@@ -99,7 +99,7 @@ function describeEnd({ timeline, to: revision, toTimeMs }: RestorableRange) {
   return { timeline, revision, ...(toTimeMs !== undefined && { endAt: new Date(toTimeMs).toISOString() }) };
 }
 
-/** If a requested revision lies after the newest backup, replaces the error's remedy with advice on how to upload the missing changes. */
+/** If a requested revision lies after the newest backup, replaces the error's remedy with the warning about the missing changes. */
 export function explainByUnstored(error: unknown, warnings: readonly Warning[]): unknown {
   const warning = warnings.find(({ id }) => id !== 'writerWithoutEtcd');
   if (warning === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return error;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import {
   distinctWarnings,
+  warningsAtStage,
   outlastOutages,
   writeSnapshot,
   type RestoreAroundReport,
@@ -41,7 +42,7 @@ export async function applyClusterRestore(
   const { raftTerm, warnings: ofTerm } = planTerm(planned, place);
   const withPlanWarnings = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
-    warnings: distinctWarnings(planned.plan.warnings, report.warnings, ofTerm),
+    warnings: warningsAtStage(distinctWarnings(planned.plan.warnings, report.warnings, ofTerm), 'restored'),
   });
   const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const report = await outlastOutages({ signal, onProgress }, () =>

@@ -131,7 +131,7 @@ async function planFromRepository(
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
   const [daemons, copiedAt] = await Promise.all([readDaemonRecords(backups, signal), readCopyTime(backups, signal)]);
   const { writers } = daemons;
-  const resolving = { allowOlder, records: daemons, nowMs, signal };
+  const resolving = { allowOlder, records: daemons, stage: 'planned' as const, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
   const hidden =
     to.kind === 'latest'

@@ -13,8 +13,8 @@ const FLUSH_MS_MAX = 3_000;
 /**
  * Wraps the backups so that the daemon is asked to upload its captured changes. This happens before the backups are first read, and again
  * before each wait for newer backups.
- * @param warn Receives a warning about recent changes that are missing from the backups. It is called if the first upload fails, or if the
- * caller searches the backups.
+ * @param warn Receives a warning about recent changes that are missing from the backups, once. It is called only if those changes matter:
+ * if the caller searches the backups, or opens their newest state after a failed upload.
  */
 export function flushedBackups(
   backups: UndeleteBackups,
@@ -22,31 +22,37 @@ export function flushedBackups(
   warn?: (warning: Warning) => void,
 ): UndeleteBackups {
   const flushNow = () => flush({ timeoutMs: FLUSH_MS_MAX });
-  let told: Promise<Warning[]> | undefined;
-  const tell = async (repository: BackupRepository, unstored?: UnstoredChanges): Promise<Warning[]> => {
-    const warnings = unstoredWarnings({ ...repository, unstored }, await readDaemonRecords(repository));
-    for (const warning of warnings) warn?.(warning);
-    return warnings;
-  };
-  const findMissing = async (): Promise<Warning[]> => {
+  const readWarnings = async (repository: BackupRepository, unstored?: UnstoredChanges) =>
+    unstoredWarnings({ ...repository, unstored }, await readDaemonRecords(repository));
+  const findMissing = async () => {
     const unstored = await flushNow();
     const repository = unstored && (await backups.repository(false));
-    return repository === undefined ? [] : await (told = tell(repository, unstored));
+    return repository && (await readWarnings(repository, unstored));
   };
-  let missing: Promise<Warning[]> | undefined;
+  let told: Promise<void> | undefined;
+  const tell = async (warnings: Warning[] | Promise<Warning[]>): Promise<void> => {
+    for (const warning of await warnings) warn?.(warning);
+  };
+  let missing: ReturnType<typeof findMissing> | undefined;
   return {
     ...backups,
     flush: flushNow,
     async open(point) {
-      const warnings = await (missing ??= findMissing());
-      return await backups.open(point).catch((error: unknown) => {
+      const warnings = (await (missing ??= findMissing())) ?? [];
+      const opened = await backups.open(point).catch((error: unknown) => {
         throw explainByUnstored(error, warnings);
       });
+      const { timeline, revision } = opened.facts;
+      const isNewest = warnings.some(({ facts }) => facts.timeline === timeline && facts.revision === revision);
+      if (isNewest) await (told ??= tell(warnings));
+      return opened;
     },
     async repository(isForSearch) {
-      await (missing ??= findMissing());
+      const known = await (missing ??= findMissing());
       const repository = await backups.repository(isForSearch);
-      if (isForSearch && repository !== undefined && warn !== undefined) await (told ??= tell(repository));
+      if (isForSearch && repository !== undefined && warn !== undefined) {
+        await (told ??= tell(known ?? readWarnings(repository)));
+      }
       return repository;
     },
   };

@@ -25,7 +25,7 @@ export function emitHosts(hosts: HostsResult['hosts']): void {
 }
 
 /** Prints the plan of a recovery over ssh: the hosts, the state to restore, the warnings and the steps. */
-export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boolean }): void {
+export function emitRebuildPlan(plan: RebuildPlan, { isConfirmed }: { isConfirmed: boolean }): void {
   const { hosts, absent, steps, isContinued } = plan;
   emitHosts(hosts.map(describeHost));
   const sentences = [
@@ -36,11 +36,11 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
     })),
     ...newHostsLines(plan),
     ...describeTargetState(plan),
-    ...warningsBefore(plan),
+    ...warningsBefore(plan, isConfirmed ? 'confirmed' : 'proposed'),
   ];
-  const numbered = hasSteps
-    ? steps.map((step, index) => `${String(index + 1).padStart(3)}. ${ownText(STEPS[step])}`)
-    : [];
+  const numbered = isConfirmed
+    ? []
+    : steps.map((step, index) => `${String(index + 1).padStart(3)}. ${ownText(STEPS[step])}`);
   emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
 }
 

@@ -1,5 +1,5 @@
 import { rebuildWarnings, type HostsResult, type RebuildPlan } from '@etcd-ops/actions/hosts';
-import type { WarningId } from '@etcd-ops/core';
+import { warningsAtStage, type WarningId } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { isMomentDoubt } from '@etcd-ops/actions/moment';
 import { TERMINAL } from '../output/reach-flags.ts';
@@ -13,14 +13,19 @@ const LASTING: readonly WarningId[] = [
   'certificatesExpired',
 ];
 
-/** Returns the warnings of a recovery plan, and its manual steps, such as stopping API servers on other hosts. */
-export function warningsBefore(plan: RebuildPlan): LocalizedText[] {
+/**
+ * Returns the warnings of a recovery plan, and its manual steps, such as stopping API servers on other hosts. A plan that is already
+ * `confirmed` cannot be repeated, and a `drill` restores no point in time.
+ */
+export function warningsBefore(plan: RebuildPlan, use: 'proposed' | 'confirmed' | 'drill'): LocalizedText[] {
   const { notes = [], otherApiServers } = plan;
   const stop = {
     en: 'Stop those API servers before the recovery, and start them afterwards.',
     zh: '请在恢复之前停止它们，恢复之后再启动。',
   };
-  const warnings = rebuildWarnings(plan, false).map((one) => warningTexts(one, TERMINAL));
+  const relevant = rebuildWarnings(plan, false).filter((one) => use !== 'drill' || !isMomentDoubt(one));
+  const staged = warningsAtStage(relevant, use === 'confirmed' ? 'restored' : 'planned');
+  const warnings = staged.map((one) => warningTexts(one, TERMINAL));
   return [...warnings, ...notes, ...describeApiServers(otherApiServers, stop)];
 }
 

@@ -52,7 +52,7 @@ export async function rehearseOnHosts(
     en: `A recovery would leave ${name} out (${why.en}).`,
     zh: `恢复时将不包含 ${name}（${why.zh}）。`,
   }));
-  return { hosts: plan.hosts.map(describeHost), warnings: [...absent, ...warningsBefore(plan)] };
+  return { hosts: plan.hosts.map(describeHost), warnings: [...absent, ...warningsBefore(plan, 'drill')] };
 }
 
 function unreachable({ en, zh }: LocalizedText): EtcdOpsError {

@@ -72,7 +72,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
       if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);
       throw error;
     });
-    if (!isJson) emitRebuildPlan(plan, { hasSteps: options.plan || !yes });
+    if (!isJson) emitRebuildPlan(plan, { isConfirmed: yes && !options.plan });
     if (options.plan) return isJson ? emitJson(describeRebuild(plan)) : undefined;
     await confirm({ what: describeConsequence(plan), yes });
     if (action !== 'undo' && hasOldData(plan)) {

@@ -34,7 +34,16 @@ export type UnstoredChanges = {
  * The highest revision in the backups. `hosts` lists the hosts whose daemons may still have changes to upload. A fleet keeps pending
  * changes in NATS, and not on its hosts.
  */
-type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: string[] };
+type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: string[]; stage?: RestoreStage };
+
+/**
+ * How far a restore has got, which decides the advice on changes that are missing from the backups. Without a stage, nothing is being
+ * restored, and a warning only states the lag.
+ * - `planned`: the user can still get the changes, and then repeat the command.
+ * - `restored`: the state to restore is final, but the restored etcd has not started.
+ * - `recovered`: the restored etcd is running.
+ */
+export type RestoreStage = 'planned' | 'restored' | 'recovered';
 
 /** The host and time of the most recent report from a daemon or fleet. */
 type Heard = { host: string; at: string };
@@ -87,6 +96,23 @@ const howToStore = ({ hosts = [] }: EndFacts): string =>
     ? 'keep the data of NATS, and start the etcd-ops services'
     : `keep the state directory on ${hosts.join(' and ')}, and start ${hosts.length === 1 ? 'that host' : 'those hosts'} and the etcd-ops service there before a restored etcd accepts writes (the service does not need etcd)`;
 
+/** Returns the advice on changes that are not in the backups. It is empty if nothing is being restored. */
+function adviceOnUnstored(facts: EndFacts, say: Surface): string {
+  const { stage, revision, hosts = [] } = facts;
+  if (stage === undefined) return '';
+  const holder = hosts.length === 0 ? 'the data of NATS' : `the state directory on ${hosts.join(' and ')}`;
+  return {
+    planned: ` To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`,
+    restored: ` To save them in the backups, ${howToStore(facts)}.`,
+    recovered: ` The recovered cluster does not have changes made after revision ${revision}. If you need them, keep ${holder}, and etcd's old data.`,
+  }[stage];
+}
+
+function unstoredHeadline({ stage }: EndFacts, isCertain: boolean): string {
+  if (stage === 'planned' || stage === 'restored') return `THE NEWEST CHANGES ${isCertain ? 'ARE' : 'MAY BE'} MISSING`;
+  return `The newest changes ${isCertain ? 'are not' : 'may not be'} in the backups`;
+}
+
 const WITHOUT_LOG =
   'If this etcd was killed, its last writes are only in its write-ahead log, and are missing here. To include them, copy the whole `member` directory, and restore from `member/snap/db` in that copy. If etcd used a separate --wal-dir, copy that directory to `member/wal`.';
 
@@ -121,25 +147,35 @@ const TEXTS = {
   changesNotStored: (facts: UnstoredChanges & EndFacts, say: Surface) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
     const place = hosts.length === 0 ? 'in NATS' : `on ${hosts.join(' or ')}`;
-    const remedy = `The changes may still be waiting for upload ${place}, or exist only in etcd's own data. To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`;
+    const advice = adviceOnUnstored(facts, say);
+    const whereabouts =
+      facts.stage === 'recovered'
+        ? ''
+        : ` The changes may still be waiting for upload ${place}, or exist only in etcd's own data.`;
     if (reached !== undefined) {
-      return `THE NEWEST CHANGES ARE MISSING: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}. ${remedy}`;
+      return `${unstoredHeadline(facts, true)}: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}.${whereabouts}${advice}`;
     }
     if (isPaused === true) {
-      return `THE NEWEST CHANGES MAY BE MISSING: capture is paused (${reason}), and ${backupsEnd(facts)}. ${remedy}`;
+      return `${unstoredHeadline(facts, false)}: capture is paused (${reason}), and ${backupsEnd(facts)}.${whereabouts}${advice}`;
     }
     const missing =
       captured === undefined
-        ? `THE NEWEST CHANGES MAY BE MISSING: changes that were captured after revision ${revision} are not in the store`
+        ? `changes that were captured after revision ${revision} are not in the store`
         : captured.timeline === timeline
-          ? `THE NEWEST CHANGES ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are not in the store`
-          : `THE NEWEST CHANGES ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is not in the store`;
-    return `${missing} (${reason}). To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports about the uploader or the store, and repeat this command.`;
+          ? `the revisions ${revision + 1} to ${captured.revision} were captured, but are not in the store`
+          : `timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is not in the store`;
+    return `${unstoredHeadline(facts, captured !== undefined)}: ${missing} (${reason}).${advice}`;
   },
-  writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
-    `The newest changes of ${facts.cluster} may still be waiting for upload in ${facts.place}, in which case they are missing here (${facts.reason}). The daemon or fleet uploads those changes once it runs again, so start the daemon or fleet before a restored etcd accepts writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} last reported at ${facts.heard.at}.`}`,
-  writerSilent: (facts: EndFacts & { heard: Heard }) =>
-    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still be waiting for upload, in which case they are missing here. To get them, ${howToStore(facts)}. Then repeat this command. If changes are still missing after that, they exist only in etcd's own data.`,
+  writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) => {
+    const { cluster, place, reason, heard, stage } = facts;
+    const advice =
+      stage === 'planned' || stage === 'restored'
+        ? ' The daemon or fleet uploads those changes once it runs again, so start the daemon or fleet before a restored etcd accepts writes.'
+        : '';
+    return `The newest changes of ${cluster} may still be waiting for upload in ${place}, in which case they are missing here (${reason}).${advice}${heard === undefined ? '' : ` The daemon on ${heard.host} last reported at ${heard.at}.`}`;
+  },
+  writerSilent: (facts: EndFacts & { heard: Heard }, say: Surface) =>
+    `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Any later changes may still be waiting for upload, or exist only in etcd's own data.${adviceOnUnstored(facts, say)}`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
   timeInFuture: ({ time }: { time: string }) =>
@@ -309,6 +345,17 @@ export class Warning<Id extends WarningId = WarningId> {
   }
 }
 
+const STAGED: readonly WarningId[] = ['changesNotStored', 'writerUnreachable', 'writerSilent'];
+
+/** Returns the warnings with the advice that fits a stage of a restore. */
+export function warningsAtStage(warnings: readonly Warning[], stage: RestoreStage | undefined): Warning[] {
+  return warnings.map((one) =>
+    stage !== undefined && STAGED.includes(one.id)
+      ? new Warning(one.id, { ...(one.facts as EndFacts), stage } as never)
+      : one,
+  );
+}
+
 /** Merges lists of warnings. Warnings with the same id and facts count as one. */
 export function distinctWarnings(...lists: (readonly Warning[])[]): Warning[] {
   return [...new Map(lists.flat().map((warning) => [warningKey(warning), warning])).values()];
@@ -321,11 +368,11 @@ export function newWarnings(warnings: readonly Warning[], known: readonly Warnin
 }
 
 /**
- * Returns a string that identifies a warning by its id and parameters. The order of the parameters does not matter, and undefined
- * parameters are ignored.
+ * Returns a string that identifies a warning by its id and parameters. The order of the parameters does not matter. Undefined
+ * parameters and the stage of a restore are ignored.
  */
 function warningKey({ id, facts }: Warning): string {
-  return JSON.stringify([id, facts], (_name, value: unknown) =>
+  return JSON.stringify([id, { ...facts, stage: undefined }], (_name, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1)))
       : value,
