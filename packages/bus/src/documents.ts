@@ -73,6 +73,11 @@ export class Documents<T> {
     return entry !== null && entry.operation !== 'PUT';
   }
 
+  /** Returns when the key was last written or deleted, by the clock of the NATS server. */
+  async changedMs(key: string): Promise<number | undefined> {
+    return (await this.#try(`Reading ${key}`, (kv) => kv.get(key)))?.created.getTime();
+  }
+
   /** Returns the new revision, or undefined when the key already exists. */
   create(key: string, value: T): Promise<number | undefined> {
     return this.#compareAndSet(`Creating ${key}`, (kv) => kv.create(key, this.#encode(key, value)));

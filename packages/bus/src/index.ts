@@ -9,6 +9,7 @@ export {
   clusterOfStream,
   JOBS_BUCKET,
   apiSubject,
+  captureStartKey,
   clusterKey,
   clusterOfTask,
   clusterToken,
@@ -49,6 +50,7 @@ export {
   deletionWatches,
   attempts,
   cancellations,
+  captureStarts,
   clusterSpecs,
   consoleUsers,
   endedSessions,
@@ -95,6 +97,7 @@ export { connectStream, isReached, type StreamConnection } from './events/stream
 export { type Skipped } from './events/part-joiner.ts';
 export { isAlarming, readEvents } from './events/read-events.ts';
 export { flushEvents, type FlushOptions } from './events/flush-events.ts';
+export { oldestWaitingMs } from './events/oldest-waiting.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest } from './messages/encryption-digest.ts';

@@ -303,3 +303,20 @@ test('a command that cannot read the store still shows what the services found t
   const backups = new EtcdOpsError('STORE_DENIED', { message: 'no' });
   expect(judgeHealth({ report, backups }, { nowMs: NOW }).map(({ id }) => id)).toEqual(['store-unreadable', 'gap']);
 });
+
+describe('a starting capture of a cluster whose last write is an hour old', () => {
+  const opening = { at: ago(1), watching: false, waitsFor: 'starting' };
+  test.for<[string, { [Field in keyof ClusterReport]?: ClusterReport[Field] | undefined }, string[]]>([
+    ['has not reported yet', { startedAt: ago(1), capture: undefined }, []],
+    ['is between two watchers', { startedAt: ago(1), capture: undefined, watcher: undefined }, []],
+    ['is still opening', { startedAt: ago(209), capture: opening }, []],
+    ['has captured a first write', { startedAt: ago(20), capture: capture({ revision: 501, headRevision: 501 }) }, []],
+    ['hangs', { startedAt: ago(211), capture: opening }, ['not-stored']],
+    ['never finds a watcher', { startedAt: ago(211), capture: undefined, watcher: undefined }, ['not-stored']],
+    ['has a failed upload', { startedAt: ago(1), capture: opening, failures: [failure('delta', 5)] }, ['not-stored']],
+    ['does not say when it started', { capture: opening }, ['not-stored']],
+  ])('%s', ([, fields, ids]) => {
+    const report = { ...FINE, ...fields } as ClusterReport;
+    expect(judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id)).toEqual(ids);
+  });
+});

@@ -24,6 +24,7 @@ import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
 import { createRecordedClaim, type RecordedClaim } from './resume/cluster-recorder.ts';
+import { FirstStart } from './fleet/first-start.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
@@ -109,11 +110,13 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
           if (!isCaptured(spec)) {
             return await manageWithoutDeltas({ spec, claim, fence, context, fleet, isLast }, jobSignal);
           }
+          const start = new FirstStart(spec.name, context);
           await contendForOwnership({
             key: createOwnerKey({
               bus: context.bus,
               cluster: spec.name,
               watcher,
+              start,
               now: () => context.clock.now(),
               facts: () => captures.get(spec.name)?.facts(),
               abandoned: () => fleet.abandoned(spec.name),
@@ -130,6 +133,8 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
+              metrics.watching.set({ cluster: spec.name }, 0);
+              void start.save();
               try {
                 await capture.run(ownedSignal);
               } finally {
@@ -256,6 +261,7 @@ function createOwnerKey(options: {
   bus: Bus;
   cluster: string;
   watcher: string;
+  start: FirstStart;
   now: () => number;
   /** Returns the status of the capture, which is stored in the cluster's ownership key at each renewal. */
   facts?: () => CaptureFacts | undefined;
@@ -265,16 +271,20 @@ function createOwnerKey(options: {
    */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
-  const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;
+  const { bus, watcher, start, now, facts = () => undefined, abandoned = () => undefined } = options;
   const bucket = owners(bus);
   const key = clusterKey(options.cluster);
-  const value: Owner = { version: 1, watcher, since: new Date(now()).toISOString() };
-  const renewed = (): Owner => {
+  const since = new Date(now()).toISOString();
+  const current = (): Owner => {
     const capture = facts();
-    return capture === undefined ? value : { ...value, capture };
+    if (capture !== undefined) void start.note(capture);
+    return { version: 1, watcher, since, ...(start.at && { startedAt: start.at }), ...(capture && { capture }) };
   };
   return {
     async create() {
+      // A running capture gets here if its key has expired, for example during an outage of NATS. That is not a new start.
+      if (facts() === undefined) await start.read();
+      const value = current();
       const left = abandoned();
       const taken = left === undefined ? undefined : await bucket.update(key, value, left.revision);
       if (taken !== undefined) return taken;
@@ -284,7 +294,7 @@ function createOwnerKey(options: {
       const held = await bucket.get(key);
       return held?.value.watcher === watcher ? held.revision : undefined;
     },
-    renew: (revision) => bucket.update(key, renewed(), revision),
+    renew: (revision) => bucket.update(key, current(), revision),
     async release(revision) {
       await bucket.delete(key, revision);
     },

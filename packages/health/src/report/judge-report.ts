@@ -98,10 +98,10 @@ export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number
 }
 
 function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
-  const { capture, schedules, watcher, failures } = report;
+  const { capture, schedules, watcher, startedAt, failures } = report;
   // If deltas are disabled, no watcher captures changes.
   if (schedules.deltaPeriodMs === 0) return [];
-  if (capture === undefined) return watcher === undefined ? [{ id: 'not-captured', facts: {} }] : [];
+  if (capture === undefined) return (watcher ?? startedAt) === undefined ? [{ id: 'not-captured', facts: {} }] : [];
   if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
   const failure = failures.find(({ of }) => of === 'capture');
   // A capture that is still starting, or is waiting for the first full snapshot, has no failure and is not a problem.
@@ -129,9 +129,12 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
     if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
   } else if (storedMs !== undefined) {
     // Allow for a watch that lags behind etcd. Its deltas are uploaded on time, but they contain old changes.
-    const sinceMs = Math.min(storedMs, nowMs - (capture?.lagMs ?? 0));
-    if (nowMs - sinceMs > unstoredLimitMs(schedules.deltaPeriodMs)) {
-      return [{ id: 'not-stored', since: new Date(sinceMs).toISOString(), facts }];
+    const capturedMs = nowMs - (capture?.lagMs ?? 0);
+    // A new watcher cannot know whether etcd has been idle since the last upload, so the limit counts from its start. A failed upload gets
+    // no such allowance.
+    const startedMs = failure === undefined && report.startedAt !== undefined ? Date.parse(report.startedAt) : 0;
+    if (nowMs - Math.min(Math.max(storedMs, startedMs), capturedMs) > unstoredLimitMs(schedules.deltaPeriodMs)) {
+      return [{ id: 'not-stored', since: new Date(Math.min(storedMs, capturedMs)).toISOString(), facts }];
     }
   }
   if (failure !== undefined) return [failedTaskProblem(failure)];

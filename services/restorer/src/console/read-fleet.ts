@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   attempts,
+  BUS_READS,
   clusterKey,
   deletionWatches,
   lastDone,
@@ -25,10 +26,11 @@ import {
   type Stored,
 } from '@etcd-ops/bus';
 import { buildReport, locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
-import { monotonicMs } from '@etcd-ops/core';
+import { fetchAll, monotonicMs } from '@etcd-ops/core';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
+import { handoverReader } from '../handover.ts';
 import { captureFailure, endedFailures, schedulesOf, standing } from '../read-status.ts';
 import { readable } from '../readable.ts';
 import { standingAttempt } from '../standing-attempt.ts';
@@ -60,6 +62,8 @@ interface Listing {
 interface ClusterRecords {
   /** The instance of the watcher service that captures the cluster's changes, and the last report of that instance. */
   owner?: Owner;
+  /** Set instead of `owner` while a running watcher is about to take the cluster. */
+  startedAt?: string | undefined;
   /** The newest revision that the uploader has uploaded. */
   position?: Position;
   watch?: DeletionWatch;
@@ -152,6 +156,12 @@ export class FleetReader {
       readInstances(this.#buses.bus),
     ]);
     const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? emptyRecords()] as const);
+    const readHandover = handoverReader(this.#buses.bus);
+    await fetchAll(
+      clusters.filter(([, { owner }]) => owner === undefined),
+      async ([spec, records]) => (records.startedAt = await readHandover(spec)),
+      BUS_READS,
+    );
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
     const lines = clusters
@@ -212,7 +222,7 @@ function toClusterReport(
   known: ClusterRecords,
   deletions: ClusterReport['deletions'],
 ): ClusterReport {
-  const { owner, position, done, attempts: tried, mirrors: reports } = known;
+  const { owner, startedAt, position, done, attempts: tried, mirrors: reports } = known;
   const failures = standing(spec, owner, [...captureFailure(owner), ...tried, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(reports, spec.name, Date.now());
@@ -220,6 +230,7 @@ function toClusterReport(
     cluster: spec.name,
     labels: spec.labels,
     owner,
+    startedAt,
     durable,
     last: Object.fromEntries(done),
     mirrors: mirrors.length === 0 ? undefined : mirrors,

@@ -160,6 +160,8 @@ export const clusterReportSchema = z.object({
   /** The watcher that captures the cluster, if there is one. */
   watcher: nameSchema.exactOptional(),
   watchedSince: isoTimeSchema.exactOptional(),
+  /** When the capture first began to start. Without `watcher`, it means that a running watcher is about to take the cluster. */
+  startedAt: isoTimeSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),

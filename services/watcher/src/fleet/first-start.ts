@@ -1,0 +1,73 @@
+import { captureStartKey, captureStarts, isNotPermitted, oldestWaitingMs, type Bus, type CaptureFacts } from '@etcd-ops/bus';
+import { describeError } from '@etcd-ops/core';
+import type { Clock, Logger } from '@etcd-ops/service-kit';
+
+/**
+ * Tracks when a cluster's capture first began to start, which is the time from which an upload counts as overdue. The time stays in NATS
+ * until a capture has caught up with etcd. Otherwise each crash and each change of the owner would postpone the alert.
+ */
+export class FirstStart {
+  readonly #cluster: string;
+  readonly #context: { bus: Bus; clock: Clock; logger: Logger };
+  #atMs: number | undefined;
+  #isSaved = false;
+  /** etcd's revision when this capture first reported one. A busy cluster is always ahead of the capture, so the goal must be fixed. */
+  #goalRevision: number | undefined;
+
+  constructor(cluster: string, context: { bus: Bus; clock: Clock; logger: Logger }) {
+    this.#cluster = cluster;
+    this.#context = context;
+  }
+
+  /** The time to report. It is undefined if NATS cannot keep it, and the age of the last upload then decides alone. */
+  get at(): string | undefined {
+    return this.#atMs === undefined ? undefined : new Date(this.#atMs).toISOString();
+  }
+
+  /** Determines the time before this watcher acquires the cluster. A start is no excuse for changes that were already waiting. */
+  async read(): Promise<void> {
+    const { bus, clock } = this.#context;
+    try {
+      const [saved, waitingMs = Infinity] = await Promise.all([
+        captureStarts(bus).get(captureStartKey(this.#cluster)),
+        oldestWaitingMs(bus, this.#cluster),
+      ]);
+      this.#atMs = Math.min(clock.now(), waitingMs, saved === undefined ? Infinity : Date.parse(saved.value.at));
+    } catch (error) {
+      this.#giveUp(error);
+    }
+  }
+
+  /** Saves the time after this watcher has acquired the cluster. The NATS permissions of version 0.10 do not allow this. */
+  async save(): Promise<void> {
+    this.#goalRevision = undefined;
+    this.#isSaved = true;
+    const { at } = this;
+    if (at === undefined) return;
+    await captureStarts(this.#context.bus)
+      .put(captureStartKey(this.#cluster), { version: 1, at })
+      .catch((error: unknown) => {
+        this.#isSaved = !isNotPermitted(error);
+        this.#giveUp(error);
+      });
+  }
+
+  /** Deletes the saved time once the capture has caught up. After a failure, the next call tries again. */
+  async note({ watching, revision, headRevision }: CaptureFacts): Promise<void> {
+    if (!this.#isSaved || !watching || revision === undefined) return;
+    this.#goalRevision = Math.min(this.#goalRevision ?? Infinity, headRevision ?? revision);
+    if (revision < this.#goalRevision) return;
+    this.#isSaved = false;
+    await captureStarts(this.#context.bus)
+      .delete(captureStartKey(this.#cluster))
+      .catch((error: unknown) => (this.#isSaved = !isNotPermitted(error)));
+  }
+
+  #giveUp(error: unknown): void {
+    this.#atMs = undefined;
+    this.#context.logger.debug(
+      { cluster: this.#cluster, reason: describeError(error) },
+      'Could not record when capture began to start',
+    );
+  }
+}
