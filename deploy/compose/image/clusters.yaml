@@ -1,5 +1,8 @@
-# This file lists the clusters to back up. Paths are relative to this directory. The endpoints must be reachable from a container, so do not
-# use 127.0.0.1. docs/operations/fleet.md describes the other settings. Notifications and the bucket's access keys are set in .env.
+# This file lists the clusters to back up. Paths are relative to this directory. docs/operations/fleet.md describes the other settings.
+# Notifications and the bucket's access keys are set in .env.
+#
+# In a container, 127.0.0.1 is the container itself. For an etcd on the Docker host, write the host's own IP address (`hostname -I`).
+# etcd must listen on that address (--listen-client-urls), and with TLS its server certificate must include that address.
 preset: recommended # a daily full snapshot, and point-in-time recovery for a week
 defaults:
   # timezone: Asia/Shanghai # the time zone of schedules; the default is UTC

@@ -30,7 +30,9 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   }
   if (SERVICE_CODES.has(code)) return { key: `services/${code}`, isOneCause: true };
   if (ALIKE_CODES.test(code)) return { key: `failure/${code}`, isOneCause: false };
-  const texts = kindOf(id).describe(facts);
+  // An outage of many clusters stays one message, although each has its own address. A wrong address must be corrected for each cluster.
+  const isOutage = problem.id === 'etcd-unreachable' && problem.facts.isNeverReached !== true;
+  const texts = kindOf(id).describe(isOutage ? { ...facts, reason: undefined } : facts);
   const advice = renderOn(adviceWithLead(texts));
   const words = createHash('sha256').update(JSON.stringify([texts.message.en, advice.en, texts.command]));
   // If changes are not uploaded and no failure is recorded, the cause is the same in all clusters: the uploader services are behind.

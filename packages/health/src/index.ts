@@ -71,6 +71,7 @@ export { findClusterRecord, readFingerprints, recordDiffers } from './backups/re
 export { readRemoteFacts } from './backups/remote-facts.ts';
 export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
 export { currentEtcd, failedTaskProblem, isCapturing, restorableMs, restorableState } from './report/judge-report.ts';
+export { loopbackAdvice } from './problems/loopback-advice.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
 export { readEvictionHard } from './kubelet-eviction.ts';

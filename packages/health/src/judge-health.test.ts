@@ -2,6 +2,7 @@ import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import { clusterState } from './report/cluster-state.ts';
+import { describeProblem } from './describe-problem.ts';
 import { judgeHealth } from './judge-health.ts';
 import { restorableMs } from './report/judge-report.ts';
 import { withProblemTimes } from './members/judge-members.ts';
@@ -318,5 +319,42 @@ describe('a starting capture of a cluster whose last write is an hour old', () =
   ])('%s', ([, fields, ids]) => {
     const report = { ...FINE, ...fields } as ClusterReport;
     expect(judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id)).toEqual(ids);
+  });
+});
+
+describe('an etcd that does not respond', () => {
+  const refused = {
+    of: 'capture',
+    at: ago(5),
+    code: 'ETCD_UNREACHABLE',
+    message: 'connect ECONNREFUSED 10.0.0.1:2379',
+  };
+  const { cluster, schedules, durable } = FINE;
+  const added = { cluster, schedules, last: {}, capture: { at: ago(1), watching: false }, failures: [refused] };
+  const described = (report: ClusterReport) =>
+    judgeHealth({ report }, { nowMs: NOW }).map((problem) => describeProblem(problem, { language: 'en' }));
+
+  test.for<[string, Partial<ClusterReport>, string]>([
+    ['was never reached', {}, 'check'],
+    ['has an empty repository', { repository: { at: ago(1), problems: [{ id: 'no-backup', facts: {} }] } }, 'check'],
+    ['has uploads', { durable: durable! }, 'recover'],
+    [
+      'has backups that NATS has forgotten',
+      { repository: { at: ago(1), restorable: durable!, problems: [] } },
+      'recover',
+    ],
+    ['was seen by the watcher', { capture: { ...added.capture, seen: { revision: 1, at: ago(60) } } }, 'recover'],
+  ])('and %s has one problem, with the address and the error', ([, fields, command]) => {
+    const [problem, ...others] = described({ ...added, ...fields });
+    expect(others).toEqual([]);
+    expect(problem!.message).toContain(refused.message);
+    expect(problem!.command[1]).toBe(command);
+    expect(problem!.manual.includes('quorum-lost')).toBe(command === 'recover');
+  });
+
+  test('names the error of the poll while the watch is still open', () => {
+    const silentBecause = { code: 'ETCD_TIMEOUT', message: 'Status at 10.0.0.1:2379: no answer in time' };
+    const frozen = capture({ etcd: etcd({ silentSince: ago(10), silentBecause }) });
+    expect(described({ ...FINE, capture: frozen })[0]!.message).toContain('(10.0.0.1:2379: no answer in time)');
   });
 });

@@ -1,4 +1,4 @@
-import { failureOf, type ClusterReport, type FleetAnswer } from '@etcd-ops/bus';
+import { failureOf, type ClusterReport, type Failure, type FleetAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
@@ -15,6 +15,7 @@ import { accessFailureOf } from './members/require-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './members/split-advice.ts';
+import { wasReached } from './members/was-reached.ts';
 import { withRecovery } from './recovery/unfinished-recovery.ts';
 
 export interface Health {
@@ -44,7 +45,10 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
   const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);
-  return { invariants, problems: mostUrgentFirst([...known, ...unexplained(invariants, known)]) };
+  // `first-backup` advises waiting, which does not help while etcd cannot be read. It is dropped last, because it fails the check `chain`.
+  const isBlocked = known.some(({ id }) => id === 'etcd-unreachable' || id === 'not-captured');
+  const shown = known.filter(({ id }) => !isBlocked || id !== 'first-backup');
+  return { invariants, problems: mostUrgentFirst([...shown, ...unexplained(invariants, known)]) };
 }
 
 /** Returns only the problems of `judgeCluster`. */
@@ -93,11 +97,8 @@ export function liveHead({ facts }: Assessment): LiveHead | undefined {
   return { headRevision: Math.max(...heads), clusterId: facts.clusterId.toString(16) };
 }
 
-function judgeEtcd(
-  { report, members, alertedOutage }: HealthFacts,
-  reported: HealthProblem[],
-  nowMs: number,
-): HealthProblem[] {
+function judgeEtcd(known: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
+  const { report, members, alertedOutage } = known;
   const watched = currentEtcd(report?.capture, nowMs);
   // Ignore the member status if etcd rejected the certificate or login, because that shows nothing about the cluster's health.
   const asked = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
@@ -111,7 +112,7 @@ function judgeEtcd(
     );
   }
   const silentSince = report?.capture?.etcd?.silentSince;
-  if (silentSince !== undefined) return [{ id: 'etcd-unreachable', since: silentSince, facts: {} }];
+  if (silentSince !== undefined) return [unreachable(known, silentSince)];
   const problems = watched === undefined ? [] : judgeMembers(watched);
   const lostCapture = reported.find((one) => one.id === 'not-captured' && SILENCE_CODES.includes(failureCode(one)));
   const isSilent =
@@ -122,7 +123,23 @@ function judgeEtcd(
     return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted } }];
   }
   if (problems.some(({ id }) => id === 'no-quorum') || !(isSilent || isLost)) return problems;
-  return [{ id: 'etcd-unreachable', since: lostCapture?.since, facts: {} }];
+  return [unreachable(known, lostCapture?.since)];
+}
+
+/** Builds the problem `etcd-unreachable`. The services' error comes first, because it is the one that stops the backups. */
+function unreachable(facts: HealthFacts, since: string | undefined): HealthProblem {
+  const { report, members } = facts;
+  const failures: (Failure | undefined)[] = [
+    report?.failures.find(({ of }) => of === 'capture'),
+    report?.capture?.etcd?.silentBecause,
+    ...(members?.facts.endpoints ?? []).map(({ failure }) => failure && failureOf(failure)),
+  ];
+  const reason = failures.find((failure) => SILENCE_CODES.includes(failure?.code ?? ''));
+  return {
+    id: 'etcd-unreachable',
+    since,
+    facts: { ...(reason && { reason }), ...(wasReached(facts) === false && { isNeverReached: true }) },
+  };
 }
 
 /** Removes the problems that merely follow from a critical problem. For example, while etcd is down, capture and upload fail too. */

@@ -66,7 +66,8 @@ describe('the service gateway', skipFor(reason), () => {
       await startNats({ config: readFileSync(`${dir}/accounts.conf`, 'utf8'), access: as('operator') }),
     );
     const store = { provider: 'Local', bucket: scratch.file('store') };
-    const clusters = ['prod', 'other'].map((name) => ({ name, endpoints: ['127.0.0.1:1'], store }));
+    const endpoints = [`127.0.0.1:${(await freePorts(1))[0]}`];
+    const clusters = ['prod', 'other'].map((name) => ({ name, endpoints, store }));
     writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ clusters }));
     await succeed(
       ...['apply', '--console', '--config', scratch.file('clusters.yaml'), '--nats', nats.url],

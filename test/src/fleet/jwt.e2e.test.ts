@@ -8,7 +8,15 @@ import {
   SHOWN_IN_OPS,
   statusAnswerSchema,
 } from '@etcd-ops/bus';
-import { createNatsOperator, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  createNatsOperator,
+  eventually,
+  findBinary,
+  freePorts,
+  missingBinary,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli } from '../fixture/index.ts';
 import { startService } from './run-services.ts';
@@ -35,7 +43,10 @@ test('commands and services accept credentials files, with the permissions of de
   const store = { provider: 'Local', bucket: scratch.file('backups') };
   writeFileSync(
     config,
-    JSON.stringify({ defaults: { store }, clusters: [{ name: 'prod', endpoints: ['127.0.0.1:1'] }] }),
+    JSON.stringify({
+      defaults: { store },
+      clusters: [{ name: 'prod', endpoints: [`127.0.0.1:${(await freePorts(1))[0]}`] }],
+    }),
   );
   const users = ['--nats', nats.url, '--nats-creds', file('operator')];
   const applied = await runCli(['apply', '--config', config, ...users, '--nats-ops-creds', file('operator-ops')]);

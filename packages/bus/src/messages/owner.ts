@@ -72,6 +72,8 @@ const etcdFactsSchema = z.object({
    * The time since which no member has responded. While this field is set, the other fields show the result of the last successful poll.
    */
   silentSince: isoTimeSchema.exactOptional(),
+  /** The error of the last poll, while `silentSince` is set. */
+  silentBecause: failureSchema.exactOptional(),
   /** When this watcher first saw each problem of the members, by the id of the problem. */
   problemsSince: z.record(z.string(), isoTimeSchema).exactOptional(),
 });

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { natsOrSkip, tempDir } from '@etcd-ops/test-kit';
+import { freePorts, natsOrSkip, tempDir } from '@etcd-ops/test-kit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { applyCommand } from './apply-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
@@ -8,7 +8,10 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 import { runApply } from './run-apply.ts';
 import type { ApplyOptions } from './apply-flags.ts';
 
-afterEach(() => void vi.restoreAllMocks());
+afterEach(() => void vi.restoreAllMocks().unstubAllEnvs());
+
+const CLOSED = `127.0.0.1:${(await freePorts(1))[0]}`;
+const PROD = `clusters: [{ name: prod, endpoints: ['${CLOSED}'], store: { provider: Local, bucket: /b } }]\n`;
 
 async function apply(...line: string[]): Promise<void> {
   const read = await readCommandLine(applyCommand, line, {});
@@ -21,7 +24,7 @@ test('with --wait, apply waits for a NATS that starts later, and says what for',
   await using nats = await natsOrSkip(context);
   await nats.stop();
   const config = scratch.file('clusters.yaml');
-  writeFileSync(config, 'clusters: [{ name: prod, endpoints: [a:1], store: { provider: Local, bucket: /b } }]\n');
+  writeFileSync(config, PROD);
 
   const notes: string[] = [];
   const waiting = Promise.withResolvers<void>();
@@ -49,7 +52,7 @@ test('with --wait, apply waits for a NATS that starts later, and says what for',
   // Another host may have its certificates elsewhere.
   const store = optionsOfStore({ provider: 'Local', bucket: 'default.bak' });
   await using found = await findTargets({ ...store, nats: [nats.url], cacert: '/own/ca.crt' });
-  const access = { endpoints: ['a:1'], tls: { caFile: '/own/ca.crt' } };
+  const access = { endpoints: [CLOSED], tls: { caFile: '/own/ca.crt' } };
   expect(found.targets).toMatchObject([{ cluster: 'prod', access }]);
 });
 
@@ -68,3 +71,22 @@ test.for([
     expect(notes.mock.calls.join().includes('ETCD_OPS_SCHEDULER_NOTIFICATIONS')).toBe(isWarned);
   },
 );
+
+test('apply warns about a new cluster that does not respond, and under Compose always about a loopback address', async (context) => {
+  await using scratch = tempDir();
+  await using nats = await natsOrSkip(context);
+  writeFileSync(scratch.file('clusters.yaml'), PROD);
+  const notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const warnings = async (): Promise<string> => {
+    notes.mockClear();
+    await apply('--config', scratch.file('clusters.yaml'), '--nats', nats.url);
+    return notes.mock.calls.join();
+  };
+  const first = await warnings();
+  expect(first).toMatch(new RegExp(`prod: etcd cannot be backed up .*ECONNREFUSED ${CLOSED}`));
+  expect(first).not.toContain('Docker host');
+  expect(await warnings()).toBe('');
+  vi.stubEnv('ETCD_OPS_COMMAND_PREFIX', 'docker compose run --rm cli');
+  expect(await warnings()).toContain(`prod: In a container, ${CLOSED} is the container itself`);
+});

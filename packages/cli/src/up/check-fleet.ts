@@ -1,5 +1,6 @@
 import { describeStoreSpec } from '@etcd-ops/core';
 import { clusterFileWarnings, type Fleet, settingsFileWarnings, sharedEndpoints } from '@etcd-ops/daemon';
+import { loopbackAdvice } from '@etcd-ops/health';
 import { emitJson, emitText } from '../output/emit.ts';
 import { type LocalizedText, ownText, renderTable } from '@etcd-ops/texts';
 import { say } from '../output/say.ts';
@@ -41,8 +42,9 @@ export async function fleetWarnings({ settings, clusters }: Fleet): Promise<Loca
       // If two clusters share an endpoint, the pair is reported once. A problem with a shared file is reported for the first cluster that
       // uses it.
       const shared = sharedEndpoints(spec, clusters.slice(0, index));
+      const loopback = loopbackAdvice(spec.endpoints);
       const files = await clusterFileWarnings(spec);
-      return { name: spec.name, shared, files };
+      return { name: spec.name, shared: loopback === undefined ? shared : [loopback, ...shared], files };
     }),
   );
   const reported = new Set<string>();

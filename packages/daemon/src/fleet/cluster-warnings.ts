@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { describeError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/texts';
+import { describeError, isEtcdOpsError } from '@etcd-ops/core';
+import { oneLine, type LocalizedText } from '@etcd-ops/texts';
+import { failureLine } from '@etcd-ops/texts/failures';
 import { checkEtcd } from '../run/check-etcd.ts';
 
 /**
@@ -33,20 +34,21 @@ export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolea
     const waitsFor = await checkEtcd(spec);
     if (waitsFor === undefined) return [];
     if (check) throw waitsFor;
+    const { en, zh } = failureLine(waitsFor);
     return [
       {
-        en: `etcd cannot be backed up from this host yet: ${describeError(waitsFor)}`,
-        zh: `暂时无法从本机备份 etcd：${describeError(waitsFor)}`,
+        en: `etcd cannot be backed up from this host yet: ${oneLine(en)}`,
+        zh: `暂时无法从本机备份 etcd：${oneLine(zh)}`,
       },
     ];
   } catch (error) {
     if (check) throw error;
     // Only warn, because the certificates and passwords may exist only on the hosts of the services.
+    const { en, zh } = isEtcdOpsError(error)
+      ? failureLine(error)
+      : { en: describeError(error), zh: describeError(error) };
     return [
-      {
-        en: `etcd cannot be backed up from this host: ${describeError(error)}`,
-        zh: `无法从本机备份 etcd：${describeError(error)}`,
-      },
+      { en: `etcd cannot be backed up from this host: ${oneLine(en)}`, zh: `无法从本机备份 etcd：${oneLine(zh)}` },
     ];
   }
 }

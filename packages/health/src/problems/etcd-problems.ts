@@ -1,7 +1,9 @@
+import type { Failure } from '@etcd-ops/bus';
 import { diagnoseAddress, diagnoseJoin, WITH_SSH, type AddressFacts, type JoinFacts } from '../members/advice.ts';
 import { describeSide, type SideOutline } from '../members/split-advice.ts';
-import { formatCount, type LocalizedText } from '@etcd-ops/texts';
-import { problemKind, type ProblemKind, type ProblemTexts } from './problem-kind.ts';
+import { formatCount, oneLine, type LocalizedText } from '@etcd-ops/texts';
+import { loopbackAdvice } from './loopback-advice.ts';
+import { describeCause, problemKind, type ProblemKind, type ProblemTexts } from './problem-kind.ts';
 import { describeRecovery, type RecoveryFacts } from './recovery-problems.ts';
 
 interface Voters {
@@ -14,6 +16,7 @@ interface Voters {
 const QUORUM_PAGE = 'quorum-lost.md';
 const MEMBER_PAGE = 'member-lost.md';
 const SPACE_PAGE = 'database-full.md';
+const STILL_PAGE = 'monitoring.md#backups-stand-still';
 const MEMBERS_PAGE = 'maintenance.md#health-of-all-members-members';
 
 function listed(members: readonly string[]): LocalizedText {
@@ -42,6 +45,12 @@ const ALL_ANSWER = {
   command: ['members'],
 };
 
+const CHECK_ADDRESS = {
+  en: 'No backup of this cluster is known, so the address may be wrong. Check the endpoints in its settings, the network, and whether etcd is running.',
+  zh: '未发现该集群的任何备份，地址可能有误。请检查其设置中的 endpoint、网络以及 etcd 是否在运行。',
+};
+const TEST_CONNECTION = { en: 'To test the connection:', zh: '测试连接：' };
+
 const ALERTED = {
   en: 'A daemon has reported an etcd outage, and the members cannot be reached from this host.',
   zh: '守护进程报告了 etcd 故障，而本机无法访问各成员。',
@@ -54,6 +63,18 @@ const ALERTED_RECOVERY: ProblemTexts = {
   advice: { en: `Show the remaining steps of the recovery ${WITH_SSH.en}:`, zh: `查看恢复的剩余步骤${WITH_SSH.zh}：` },
   command: ['recover', 'cluster', '--resume', '--plan'],
 };
+
+/** Names the addresses and their errors early, because the overview of a fleet shows only the beginning of a message. */
+function describeSilence(reason: Failure | undefined): LocalizedText {
+  // The etcd client wraps the errors of the endpoints as in `etcd: no endpoint can be used (Status at ADDRESS: ERROR; ...)`.
+  const details = oneLine(reason?.message ?? '')
+    .replace(/^etcd: [^(]*\((.*?)\)?$/, '$1')
+    .replaceAll(/(?<=^|; )\w+ at /g, '');
+  return {
+    en: `No etcd endpoint responds${details && ` (${details})`}, so changes are not being backed up.`,
+    zh: `${reason === undefined ? 'etcd 的 endpoint 均无响应' : describeCause(reason).cause.zh}，因此无法备份变更。`,
+  };
+}
 
 /**
  * Defines a health problem that means that etcd is down. If an unfinished recovery caused the outage, the advice is to continue that
@@ -111,21 +132,26 @@ export const ETCD_PROBLEMS = {
     },
   }),
 
-  'etcd-unreachable': outageKind({
+  /** The error is not called `failure`, because a problem with a `failure` counts as a consequence of an outage. */
+  'etcd-unreachable': outageKind<{ reason?: Failure; isNeverReached?: true }>({
     severity: 'critical',
     state: 'not-captured',
     page: QUORUM_PAGE,
-    describe: () => ({
-      message: {
-        en: 'No etcd endpoint responds, so changes are not being backed up.',
-        zh: 'etcd 的 endpoint 均无响应，因此无法备份变更。',
-      },
-      advice: {
-        en: `Check the endpoints, the network and whether etcd is running. If the members are permanently lost, rebuild the cluster ${WITH_SSH.en}:`,
-        zh: `请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群${WITH_SSH.zh}：`,
-      },
-      command: ['recover', 'quorum'],
-    }),
+    describe: ({ reason, isNeverReached }) => {
+      const message = describeSilence(reason);
+      if (isNeverReached) {
+        const advice = loopbackAdvice([String(reason?.facts?.['endpoint'])]) ?? CHECK_ADDRESS;
+        return { message, advice, lead: TEST_CONNECTION, command: ['check'], page: STILL_PAGE };
+      }
+      return {
+        message,
+        advice: {
+          en: `Check the endpoints, the network and whether etcd is running. If the members are permanently lost, rebuild the cluster ${WITH_SSH.en}:`,
+          zh: `请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群${WITH_SSH.zh}：`,
+        },
+        command: ['recover', 'quorum'],
+      };
+    },
   }),
 
   'majority-elsewhere': problemKind<{ members: string[] }>({

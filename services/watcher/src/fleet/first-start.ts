@@ -1,4 +1,11 @@
-import { captureStartKey, captureStarts, isNotPermitted, oldestWaitingMs, type Bus, type CaptureFacts } from '@etcd-ops/bus';
+import {
+  captureStartKey,
+  captureStarts,
+  isNotPermitted,
+  oldestWaitingMs,
+  type Bus,
+  type CaptureFacts,
+} from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 

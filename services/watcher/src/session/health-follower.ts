@@ -1,6 +1,6 @@
 import { describeEtcd, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/health/members';
 import { expiresSoon } from '@etcd-ops/health';
-import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
+import { failureOf, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { certificateEnds, peerCertificateEnds, type CertificateEnd, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
@@ -93,9 +93,9 @@ export class HealthFollower implements Disposable {
    */
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
-    const { silentSince = at, problemsSince: _, ...facts } = this.#facts;
+    const { silentSince = at, silentBecause: _earlier, problemsSince: _, ...facts } = this.#facts;
     const isSilent = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_TIMEOUT');
-    this.#publish(isSilent ? { ...facts, silentSince } : facts);
+    this.#publish(isSilent ? { ...facts, silentSince, silentBecause: failureOf(error) } : facts);
   }
 
   async #readCertificates(

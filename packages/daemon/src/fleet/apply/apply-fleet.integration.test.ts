@@ -1,6 +1,6 @@
 import { connectBus, ensureTopology, eventsStream, eventsSubject, observeStreams, type Bus } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { eventually, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { eventually, freePorts, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { applyClusters } from '../../run/apply-clusters.ts';
@@ -10,13 +10,14 @@ import { readSpecs } from '../read-specs.ts';
 import { applyFleet, type ApplyFleetOptions } from './apply-fleet.ts';
 import { keepFleet } from './keep-fleet.ts';
 
+const [CLOSED_PORT] = await freePorts(1);
 const MIB = 2 ** 20;
 const NONE = { added: [], changed: [], removed: [] };
 const THIRTY = Array.from({ length: 30 }, (_, index) => `c${index}`);
 
 function fleetOf(names: readonly string[], fields: object = {}): Fleet {
   const defaults = {
-    endpoints: ['127.0.0.1:1'],
+    endpoints: [`127.0.0.1:${CLOSED_PORT}`],
     store: { provider: 'Local', bucket: '/absent' },
     timeouts: { connectMs: 100 },
     ...fields,

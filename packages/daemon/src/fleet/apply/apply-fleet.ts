@@ -18,6 +18,7 @@ import { natsAccess, type NatsOptions } from '../../run/nats-access.ts';
 import { opsOptions, type OpsOptions } from '../../run/ops-options.ts';
 import type { Fleet } from '../fleet-file.ts';
 import { natsOfFile } from '../places-of-file.ts';
+import { checkNewClusters } from './check-new-clusters.ts';
 import { explainPlan, type PlanEntry } from './explain-plan.ts';
 import { StoreInspector } from './inspect-stores.ts';
 import { isWrite, type FleetPlan } from './plan-fleet.ts';
@@ -73,13 +74,18 @@ export async function applyFleet(
     isPruned,
   };
   const stores = new StoreInspector();
+  let checked: Promise<LocalizedText[]> | undefined;
   const review = async (plan: FleetPlan, more: LocalizedText[] = []): Promise<void> => {
     // Validate the encryption recipients here, because a mistyped recipient would make the backups fail on every host.
     for (const { after } of plan.clusters.filter(isWrite)) {
       if (after?.encryption?.recipients !== undefined) await checkRecipients(after.encryption.recipients);
     }
-    const { unregistered, warnings } = await findUnregistered(core, plan, stores);
-    warnings.push(...natsWarnings(core, plan, replicas), ...ignoredSettings(fleet.settings), ...more);
+    const added = plan.clusters.flatMap(({ action, after }) => (action === 'add' && after !== undefined ? after : []));
+    const [{ unregistered, warnings }, ofEtcd] = await Promise.all([
+      findUnregistered(core, plan, stores),
+      (checked ??= checkNewClusters(added)),
+    ]);
+    warnings.push(...ofEtcd, ...natsWarnings(core, plan, replicas), ...ignoredSettings(fleet.settings), ...more);
     onPlan({ entries: await explainPlan(plan, stores), unregistered, warnings });
     requireNoLoss(plan);
   };
