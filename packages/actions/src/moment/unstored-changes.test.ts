@@ -229,6 +229,6 @@ test.for([
   const flush = async () => ({ reason: 'the store is full' });
   const backups = flushedBackups({ open, repository: async () => repository }, flush, warn);
   await backups.repository(false);
-  await backups.open({ revision });
+  await backups.open({ revision: revision! });
   expect(warn).toHaveBeenCalledTimes(count!);
 });
