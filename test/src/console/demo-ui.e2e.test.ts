@@ -92,6 +92,25 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await checkPage(page, 'demo-search');
   }, 300_000);
 
+  test('the chart says that it is loading, and links a deletion to its bar on a phone', async () => {
+    const page = await ui.open(browser, '#/timeline?cluster=demo', { viewport: { width: 390, height: 800 } });
+    page.setDefaultTimeout(PAGE_MS);
+    const loading = page.getByRole('status').filter({ hasText: 'Loading writes and deletes' });
+    await page.locator('.bursts li').waitFor();
+    const released = Promise.withResolvers<void>();
+    await page.route('**/activity?*', async (route) => await released.promise.then(() => route.continue()));
+    await page.getByRole('button', { name: '7 d' }).click();
+    await loading.waitFor();
+    released.resolve();
+    await loading.waitFor({ state: 'detached' });
+
+    expect(await page.locator('.burst-number').allTextContents()).toEqual(['1', '1']);
+    const bar = (await page.locator('.deletes .many').boundingBox())!;
+    const number = (await page.locator('.deletes .burst-number').boundingBox())!;
+    expect(Math.abs(number.x + number.width / 2 - bar.x)).toBeLessThan(4);
+    await page.close();
+  }, 300_000);
+
   test('opens on the alarm, leads to the plan in one click, undeletes, and records it', async () => {
     const page = await ui.open(browser, '', SCREEN);
     page.setDefaultTimeout(PAGE_MS);

@@ -102,6 +102,10 @@ export const TEXTS_EN = {
   chooseBefore: 'Go back to before the deletion',
   keysBack: 'Keys are back',
   findingDeletion: 'Looking for the deletion',
+  countingChanges: 'Loading writes and deletes…',
+  changesUnknown: 'The writes and deletes could not be read.',
+  severalFulls: (fulls: number, tested: number) =>
+    `${count(fulls, 'snapshot')}${tested > 0 ? `, ${tested} tested` : ''}`,
   noChanges: 'The backups have no changes in this time range.',
   estimated:
     'For a time range this long, the chart does not distinguish writes from deletes. Choose a shorter range to see deletes.',

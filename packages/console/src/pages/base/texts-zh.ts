@@ -88,6 +88,9 @@ export const TEXTS_ZH: Texts = {
   alarmPin: (what) => `删除前：${what}`,
   alarmPinAt: (time) => `${time} 的删除之前`,
   fork: '在此恢复',
+  countingChanges: '正在加载写入与删除…',
+  changesUnknown: '无法读取写入与删除。',
+  severalFulls: (fulls, tested) => `${fulls} 个全量备份${tested > 0 ? `，${tested} 个已测试` : ''}`,
   noChanges: '备份中没有这段时间的变更。',
   notStored: '不在备份中',
   stepCounts: (writes, deletes) =>

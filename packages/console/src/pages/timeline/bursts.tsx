@@ -1,20 +1,43 @@
-import { useSyncExternalStore, type CSSProperties, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { readableKey } from '../keys/readable.ts';
 import { placeOfBurst, type Burst } from './use-activity.ts';
-import { isInView, shareOf, type View } from './view.ts';
+import { useChartWidth } from './use-chart-width.ts';
+import { groupMarks, isInView, type View } from './view.ts';
 
-/** Width of a label with its button, and the margins of the chart. */
-const LABEL_PX = 300;
-const MARGINS_PX = 170;
-const CHART_PX_MAX = 1_720;
+/** The width of a mark with a range of numbers, such as `2–4`. */
+const NUMBERS_PX = 40;
 
-/**
- * Labels the spikes of deletions (bursts) on the timeline chart. Each label is placed beside its bar, or below the chart if the label of a
- * larger spike takes that space. Clicking a label selects the point in time before the deletions.
- */
+/** Numbers the spikes of deletions (bursts) in the view, oldest first. The number links a bar to its label below the chart. */
+function numbered(view: View, bursts: readonly Burst[]): { burst: Burst; timeMs: number; number: number }[] {
+  return bursts
+    .map((burst) => ({ burst, timeMs: Date.parse(burst.time) }))
+    .filter(({ timeMs }) => isInView(view, timeMs))
+    .toSorted((left, right) => left.timeMs - right.timeMs)
+    .map((one, index) => ({ ...one, number: index + 1 }));
+}
+
+/** Shows the number of each spike of deletions below its bar. */
+export function BurstNumbers(props: {
+  view: View;
+  bursts: readonly Burst[];
+  isBack: (burst: Burst) => boolean;
+}): ReactNode {
+  const { view, bursts, isBack } = props;
+  return groupMarks(view, numbered(view, bursts), NUMBERS_PX / useChartWidth()).map(({ share, items }) => (
+    <i
+      key={items[0]!.number}
+      className={items.every(({ burst }) => isBack(burst)) ? 'burst-number back' : 'burst-number'}
+      style={{ left: `${share * 100}%` }}
+    >
+      {items.length === 1 ? items[0]!.number : `${items[0]!.number}–${items.at(-1)!.number}`}
+    </i>
+  ));
+}
+
+/** Lists the spikes of deletions below the chart. Clicking a label selects the point in time before the deletions. */
 export function Bursts(props: {
   cluster: string;
   view: View;
@@ -31,25 +54,18 @@ export function Bursts(props: {
   const { cluster, view, bursts, isBack, isShownAbove, onChoose } = props;
   const texts = useTexts();
   const { language } = usePreferences();
-  const width = useSyncExternalStore(onResize, () => innerWidth);
-  const shown = bursts.filter(({ time }) => isInView(view, Date.parse(time)));
+  const shown = numbered(view, bursts);
   if (shown.length === 0) return null;
-  const shares = shown.map(({ time }) => shareOf(view, Date.parse(time)));
-  const sides = sidesOf(shares, LABEL_PX / (Math.min(width, CHART_PX_MAX) - MARGINS_PX));
   return (
     <ul className="bursts">
-      {shown.map((burst, index) => {
-        const { time, deletes, seconds, namespace, under, before } = burst;
+      {shown.map(({ burst, timeMs, number }) => {
+        const { deletes, seconds, namespace, under, before } = burst;
         const what = namespace === undefined ? readableKey(under) : texts.ofNamespace(namespace);
-        const where = [what, shortTime(Date.parse(time), language)].filter((words) => words !== '').join(texts.comma);
+        const where = [what, shortTime(timeMs, language)].filter((words) => words !== '').join(texts.comma);
         const choose = (): void => onChoose(`${before.revision}@${before.timeline}`);
-        const side = sides[index];
         return (
-          <li
-            key={`${before.timeline}/${before.revision}/${what}`}
-            className={side && `at-bar ${side}`}
-            style={{ '--at': `${shares[index]! * 100}%` } as CSSProperties}
-          >
+          <li key={`${before.timeline}/${before.revision}/${what}`}>
+            <i className={isBack(burst) ? 'burst-number back' : 'burst-number'}>{number}</i>
             <button type="button" title={where} onClick={choose}>
               {isShownAbove(burst) ? (
                 <u>{texts.chooseBefore}</u>
@@ -78,28 +94,4 @@ export function Bursts(props: {
       })}
     </ul>
   );
-}
-
-function onResize(listener: () => void): () => void {
-  addEventListener('resize', listener);
-  return () => removeEventListener('resize', listener);
-}
-
-/**
- * Places each label, in order, on the side of its bar where it covers no other label. Positions and the label's width are fractions of the
- * chart's width.
- */
-function sidesOf(shares: readonly number[], width: number): ('right' | 'left' | undefined)[] {
-  const taken: (readonly [number, number])[] = [];
-  return shares.map((share) => {
-    for (const [side, from, to] of [
-      ['right', share, share + width],
-      ['left', share - width, share],
-    ] as const) {
-      if (from < 0 || to > 1 || taken.some(([begin, end]) => begin < to && from < end)) continue;
-      taken.push([from, to]);
-      return side;
-    }
-    return undefined;
-  });
 }

@@ -1,18 +1,16 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
-import { formatBytes } from '@etcd-ops/texts';
 import { useState, type KeyboardEvent, type MouseEvent, type ReactNode, useRef, type PointerEvent } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, dayTime, shortTime, typedTime } from '../base/times.ts';
-import { Icon } from '../parts/icon.tsx';
 import { useIsBack } from '../deleted/use-deleted.ts';
-import { Bursts } from './bursts.tsx';
+import { BurstNumbers, Bursts } from './bursts.tsx';
+import { Fulls } from './fulls.tsx';
 import type { Burst } from './use-activity.ts';
 import {
   barsOfBursts,
   barsPath,
   eventsOf,
   isInView,
-  labelledMarks,
   LATE_SHARE,
   marksOf,
   percentOf,
@@ -30,7 +28,9 @@ interface ChartProps {
   onDrag: (view: View) => void;
   view: View;
   timeline: Timeline;
+  /** It is undefined while the writes and deletes are loading, and if they could not be read. */
   activity: Activity | undefined;
+  isLoading: boolean;
   /** The revisions just before the deletions that already have an alarm above the chart. */
   alarms: readonly Burst['before'][];
   moment: Moment | undefined;
@@ -43,9 +43,6 @@ interface ChartProps {
 
 const WRITES_PX = 120;
 const DELETES_PX = 60;
-/** The width of a full snapshot's label, such as `412 MB, tested`, with icons and margins. */
-const FULL_LABEL_PX = 160;
-const CHART_PX_MAX = 1_720;
 const MINUTE_MS = 60_000;
 /** The minimum distance of a drag. A shorter movement counts as a click. */
 const DRAG_PX_MIN = 6;
@@ -103,6 +100,11 @@ export function Chart(props: ChartProps): ReactNode {
   return (
     <div className="chart">
       <div className="drawing">
+        {activity === undefined && (
+          <p className="uncounted" role="status">
+            {props.isLoading ? texts.countingChanges : texts.changesUnknown}
+          </p>
+        )}
         <div
           className="plot"
           role="slider"
@@ -271,6 +273,7 @@ function Lanes({
             )}
           />
         </svg>
+        <BurstNumbers view={view} bursts={bursts} isBack={isBack} />
       </div>
       <div className="lane kept">
         <b>{texts.everyChange}</b>
@@ -285,34 +288,6 @@ function Lanes({
       </div>
       <Fulls view={view} fulls={timeline.fulls} />
     </>
-  );
-}
-
-function Fulls({ view, fulls }: { view: View; fulls: Timeline['fulls'] }): ReactNode {
-  const texts = useTexts();
-  const shown = fulls
-    .map((full) => ({ ...full, timeMs: Date.parse(full.time ?? '') }))
-    .filter(({ timeMs }) => isInView(view, timeMs));
-  const shares = shown.map(({ timeMs }) => shareOf(view, timeMs));
-  const hasWords = labelledMarks(shares, FULL_LABEL_PX / Math.min(innerWidth, CHART_PX_MAX));
-  return (
-    <div className="lane fulls">
-      <b>{texts.fulls}</b>
-      {shown.map(({ timeMs, bytes, isProven, revision, timeline: of }, index) => {
-        const words = isProven ? `${formatBytes(bytes)}, ${texts.proven}` : formatBytes(bytes);
-        return (
-          <span
-            key={`${of}/${revision}/${timeMs}`}
-            className={`full${shares[index]! > LATE_SHARE ? ' end' : ''}`}
-            style={{ left: percentOf(view, timeMs) }}
-            title={words}
-          >
-            {isProven && <Icon sign="check" />}
-            {hasWords[index] === true && <small>{words}</small>}
-          </span>
-        );
-      })}
-    </div>
   );
 }
 

@@ -6,9 +6,11 @@ import { dayTime, shortTime } from '../base/times.ts';
 import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon, type Sign } from '../parts/icon.tsx';
 import { Span } from './chart.tsx';
-import { percentOf, type View } from './view.ts';
+import { useChartWidth } from './use-chart-width.ts';
+import { groupMarks, percentOf, type View } from './view.ts';
 
 const STEPS = 200;
+const ICON_PX = 18;
 /** How many of the most recent gaps in the backups get a label. A cluster that was often unreachable has hundreds of gaps. */
 const GAPS_NAMED = 2;
 
@@ -36,6 +38,8 @@ export function Overview(props: {
   const leavingMs = timeline.fulls.flatMap(({ time, isLeaving }) =>
     isLeaving === true && time !== undefined ? [Date.parse(time)] : [],
   );
+  const timed = signs.flatMap(([sign, , { time }]) => (time === undefined ? [] : { sign, timeMs: Date.parse(time) }));
+  const marks = groupMarks(whole, timed, ICON_PX / useChartWidth());
   return (
     <div className="overview">
       <div className="lane">
@@ -56,13 +60,9 @@ export function Overview(props: {
         {timeline.fulls.map(({ time, revision }) => (
           <i key={`${revision}/${time}`} className="tick" style={{ left: percentOf(whole, Date.parse(time ?? '')) }} />
         ))}
-        {signs.map(([sign, words, { time, revision, timeline: of }]) => (
-          <i
-            key={`${sign}/${of}/${revision}/${words}`}
-            className="event"
-            style={{ left: percentOf(whole, Date.parse(time ?? '')) }}
-          >
-            <Icon sign={sign} />
+        {marks.map(({ share, items }) => (
+          <i key={share} className="event" style={{ left: `${share * 100}%` }}>
+            <Icon sign={items.at(-1)!.sign} />
           </i>
         ))}
         <i

@@ -100,6 +100,7 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
             view={view}
             timeline={timeline}
             activity={activity.data}
+            isLoading={activity.error === null}
             moment={moment}
             choice={choice}
             zoom={zoom}

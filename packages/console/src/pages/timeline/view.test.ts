@@ -1,5 +1,15 @@
 import { expect, test } from 'vitest';
-import { barsPath, isStillInPlace, labelledMarks, marksOf, percentOf, viewOf, outagesOf, rangeWith } from './view.ts';
+import {
+  barsPath,
+  groupMarks,
+  isStillInPlace,
+  labelledMarks,
+  marksOf,
+  percentOf,
+  viewOf,
+  outagesOf,
+  rangeWith,
+} from './view.ts';
 
 const newest = Date.UTC(2026, 11, 20, 12);
 const HOUR_MS = 3_600_000;
@@ -56,4 +66,15 @@ test('an outage is drawn up to now, in a range that also has the last backup', (
 test('the first range fits the age of a young cluster', () => {
   const rangeAt = (minutes: number) => rangeWith({ fromMs: newest - minutes * 60_000, toMs: newest }, newest);
   expect([1, 8, 20, 600, NaN].map(rangeAt)).toEqual(['fiveMinutes', 'quarter', 'hour', 'hour', 'hour']);
+});
+
+test('items that are too close share one mark, at the newest of them', () => {
+  const items = [900, 100, 520, 500, 540, 560].map((timeMs) => ({ timeMs }));
+  const groups = groupMarks({ fromMs: 0, toMs: 1_000 }, items, 0.05);
+  expect(groups.map(({ share, items: own }) => [share, own.map(({ timeMs }) => timeMs)])).toEqual([
+    [0.1, [100]],
+    [0.5, [500]],
+    [0.56, [520, 540, 560]],
+    [0.9, [900]],
+  ]);
 });

@@ -169,8 +169,30 @@ export function labelledMarks(shares: readonly number[], width: number): boolean
   return shares.map((share, index) => {
     const [from, to] = share > LATE_SHARE ? [share - width, share] : [share, share + width];
     const coversMark = shares.some((other, at) => at !== index && other >= from && other <= to);
-    if (coversMark || taken.some(([begin, end]) => begin < to && from < end)) return false;
+    if (to > 1 || coversMark || taken.some(([begin, end]) => begin < to && from < end)) return false;
     taken.push([from, to]);
     return true;
   });
+}
+
+/** Items that are too close together for a mark each. The mark is at `share`, the position of the newest item. */
+export interface MarkGroup<Item> {
+  share: number;
+  items: Item[];
+}
+
+/** Groups the items of a view, oldest first, so that marks of `width` do not overlap. `width` is a fraction of the chart's width. */
+export function groupMarks<Item extends { timeMs: number }>(
+  view: View,
+  items: readonly Item[],
+  width: number,
+): MarkGroup<Item>[] {
+  const groups: MarkGroup<Item>[] = [];
+  for (const item of items.toSorted((left, right) => left.timeMs - right.timeMs).toReversed()) {
+    const share = Math.min(1, Math.max(0, shareOf(view, item.timeMs)));
+    const later = groups.at(-1);
+    if (later !== undefined && later.share - share < width) later.items.push(item);
+    else groups.push({ share, items: [item] });
+  }
+  return groups.map((group) => ({ ...group, items: group.items.toReversed() })).toReversed();
 }
