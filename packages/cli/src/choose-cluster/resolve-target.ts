@@ -15,6 +15,7 @@
  * These rules always apply:
  * - The backups of one cluster are never paired with another cluster's etcd, and credentials are sent only to the server they belong to.
  * - If two locations match, the command prints which one it uses.
+ * - Defaults never replace settings that this user may not read (`require-settings.ts`).
  * - Errors from reading a store are ignored here. The command itself runs into the same error, and reports it.
  */
 import { existsSync } from 'node:fs';
@@ -42,6 +43,7 @@ import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-clus
 import { flagsOutOfScope } from '../options/flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import { askFleet, type Host } from './list-known.ts';
+import { requireServiceSettings } from './require-settings.ts';
 import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
 import { systemPath } from '../settings/service-folders.ts';
 
@@ -78,6 +80,7 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   const { command, settings } = call;
   const uses = usesOfCall(call);
   refuseAsOfWithFleet(uses, call.options);
+  await requireServiceSettings(call, host);
   const idleFlags = await reportIdleFlags(call, uses, host);
   const search = { options: call.options, uses, isSet: (key: string) => settings.has(key) };
   const isNamedByEtcdctl =

@@ -1,0 +1,61 @@
+import { join } from 'node:path';
+import { registeredDaemons } from '@etcd-ops/daemon';
+import { UsageError } from '@etcd-ops/texts';
+import { usesOfCall, type Call } from '../options/call.ts';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
+import { defaultConfigPaths, isForbidden, isReadable } from '../settings/service-folders.ts';
+import { holdsRepository } from '../store/places.ts';
+import { storedClusters } from '../store/stored-clusters.ts';
+import { etcdctlEndpoints } from './known-cluster.ts';
+import { fleetOfEnvironment, type Host } from './list-known.ts';
+
+/** With one of these settings, the user has said where the backups are. */
+const SOURCES = ['config', 'bucket', 'storageProvider', 'stateDir', 'nats', 'fromFile', 'fromDataDir'];
+
+/**
+ * Stops a command that needs the settings of the installed service, if this user may not read them. With the defaults instead, the command
+ * would report that there are no backups, or that etcd is down.
+ * @throws UsageError
+ */
+export async function requireServiceSettings(call: Call, host: Host): Promise<void> {
+  const { user, system } = defaultConfigPaths(host);
+  const path = [system, join(host.service.settings, 'clusters.yaml'), host.service.state].find(isForbidden);
+  if (path === undefined || call.saved !== undefined || isReadable(user)) return;
+  if (SOURCES.some((key) => call.settings.has(key)) || !(await needsSettings(call, host))) return;
+  throw new UsageError([
+    {
+      message: {
+        en: `You have no permission to read ${path}, so run this command with sudo`,
+        zh: `你无权读取 ${path}，请用 sudo 运行此命令`,
+      },
+      remedy: {
+        en: "For backups other than those of this host's service, pass --bucket or --config instead.",
+        zh: '若要访问的不是本机服务的备份，请改用 --bucket 或 --config 指定。',
+      },
+    },
+  ]);
+}
+
+async function needsSettings(call: Call, host: Host): Promise<boolean> {
+  const { repository, etcd, backsUpFirst, checksCluster, needsSavedReceivers, writes } = usesOfCall(call);
+  if (needsSavedReceivers === true) return true;
+  // --data-dir names the data to read, unless the command creates that directory.
+  if (call.settings.has('dataDir') && typeof writes !== 'object') return false;
+  if ((repository !== 'finds' && etcd !== 'alone') || (await hasOwnBackups(call, host))) return false;
+  // Undelete and rollback cannot work without backups. The other commands that connect to etcd can.
+  if (etcd === undefined || checksCluster === true) return true;
+  if ((call.options.endpoints ?? etcdctlEndpoints(host.environment)) !== undefined) return false;
+  if (etcd !== 'alone' && backsUpFirst === undefined) return true;
+  const { liveClusterId } = await import('../daemon/live-cluster-id.ts');
+  return (await liveClusterId(call.options)) === undefined;
+}
+
+/** Returns whether the user has a daemon, a fleet, or backups in the default directory. */
+async function hasOwnBackups({ options }: Call, host: Host): Promise<boolean> {
+  if (registeredDaemons(host.environment).length > 0 || fleetOfEnvironment(host) !== undefined) return true;
+  if (options.bucket === undefined) return false;
+  return (
+    holdsRepository(options.bucket, options.clusterName ?? DEFAULT_CLUSTER) ||
+    (await storedClusters(options, host)).length > 0
+  );
+}
