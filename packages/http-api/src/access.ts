@@ -37,6 +37,14 @@ export const sessionSchema = z.object({
   provider: z.string().exactOptional().describe('Name of the OpenID Connect provider'),
   endsAt: timeSchema.exactOptional().describe('The latest time at which the session ends'),
   commandPrefix: z.string().exactOptional().describe('The prefix that replaces `etcd-ops` in suggested commands'),
+  savedFlags: z
+    .object({
+      cluster: z.string(),
+      flags: z.array(z.string()).describe('The flags and their values, as a list of arguments'),
+      config: z.string().exactOptional().describe('The path of the file, unless commands find the file by themselves'),
+    })
+    .exactOptional()
+    .describe("The flags that this machine's configuration file sets for a cluster, and that commands can omit here"),
   hasFleet: z
     .literal(true)
     .exactOptional()

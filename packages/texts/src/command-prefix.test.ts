@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { withCommandPrefix } from './command-prefix.ts';
+import { SUDO_PREFIX } from './prefix-env.ts';
 
 const CLI = 'docker compose -p prod run --rm cli';
 const RUN = 'docker compose -p prod run --rm';
@@ -41,4 +42,11 @@ test('another prefix replaces only the name of the program', () => {
   expect(withCommandPrefix(`\`etcd-ops recover quorum\`, ${others}`, prefix)).toBe(
     `\`${prefix} recover quorum\`, ${others}`,
   );
+});
+
+test('sudo is added to commands that read the settings, also to those that run only on a host', () => {
+  const shown = withCommandPrefix('`etcd-ops ui`, `etcd-ops status`, `etcd-ops help`, `etcd-ops init`', SUDO_PREFIX);
+  expect(shown).toBe('`sudo etcd-ops ui`, `sudo etcd-ops status`, `etcd-ops help`, `etcd-ops init`');
+  expect(withCommandPrefix(shown, SUDO_PREFIX)).toBe(shown);
+  expect(withCommandPrefix('`etcd-ops ui`', CLI)).toBe('`etcd-ops ui`');
 });

@@ -1,12 +1,15 @@
-import { commandPrefix } from './prefix-env.ts';
+import { commandPrefix, shownPrefix, SUDO_PREFIX } from './prefix-env.ts';
 
 /**
- * The subcommands that are shown with the deployment's prefix, such as a `docker compose run` call, in place of `etcd-ops`. The other
- * subcommands, such as `init` and `ui`, must run directly on a host.
+ * The subcommands that are shown with the deployment's prefix, such as a `docker compose run` call, in place of `etcd-ops`. `init` is not
+ * among them, because it is also suggested for other machines.
  */
 const PREFIXED_COMMANDS =
-  'apply at backup check cluster compact copy deleted diff export fleet gc get hash help history import info inspect list members ' +
-  'merge mirror notify pin protect recover restore rollback service setup status ui-user undelete unpin usage verify version';
+  'apply at backup check cluster compact copy deleted diff ensure export fleet gc get hash help history import info inspect list members ' +
+  'merge mirror notify pin protect recover restore rollback service setup status ui ui-user undelete unpin usage v2 verify version';
+/** These subcommands must run directly on a host, so their only prefix is sudo. */
+const ON_HOST = /^etcd-ops (?:ensure|ui|v2)$/;
+const WITHOUT_SETTINGS = /^etcd-ops (?:help|version)$/;
 
 /**
  * Matches the start of a command. `snapshot` matches only with flags, because plain `etcd-ops snapshot` refers to the daemon that runs on a
@@ -42,10 +45,14 @@ export function composeCall(prefix = commandPrefix()): string | undefined {
  * Texts are written with plain `etcd-ops`, because they are stored and sent between processes. The deployment's prefix is added only when a
  * text is shown.
  */
-export function withCommandPrefix(text: string, prefix = commandPrefix()): string {
-  if (prefix === '') return text;
+export function withCommandPrefix(text: string, prefix = shownPrefix()): string {
+  return prefix === '' ? text : replaceCommands(text, (program, rest) => prefixCommand(program, rest, prefix));
+}
+
+/** Replaces each suggested command in a text. `program` is its start, such as `etcd-ops status`, and `rest` has its arguments. */
+export function replaceCommands(text: string, replace: (program: string, rest: string) => string): string {
   return text.replaceAll(COMMANDS, (found, program: string | undefined, rest: string) =>
-    program === undefined ? found : prefixCommand(program, rest, prefix),
+    program === undefined ? found : replace(program, rest),
   );
 }
 
@@ -53,6 +60,7 @@ function prefixCommand(program: string, rest: string, prefix: string): string {
   const [, compose, runOptions] = COMPOSE_CLI.exec(prefix) ?? [];
   const command = program + rest;
   const words = command.slice('etcd-ops '.length);
+  if ((prefix === SUDO_PREFIX ? WITHOUT_SETTINGS : ON_HOST).test(program)) return command;
   if (compose === undefined) {
     return program === 'nats req' || program === 'etcd-ops service' ? command : `${prefix} ${words}`;
   }

@@ -1,6 +1,7 @@
 export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
 export { changeLine } from './change-line.ts';
-export { commandPrefix } from './prefix-env.ts';
+export { commandPrefix, shownPrefix, suggestSudo } from './prefix-env.ts';
+export { withoutSavedFlags, type SavedFlags } from './saved-flags.ts';
 export { composeCall, withCommandPrefix } from './command-prefix.ts';
 export { accidentInWords, deletionInWords, type NamedDeletion } from './deletions.ts';
 export { ownText, terminalLanguage } from './language-env.ts';

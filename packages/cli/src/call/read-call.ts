@@ -11,11 +11,13 @@
  * `run-call.ts` then finds the cluster and runs the command. Neither that module nor this one has special cases for particular commands.
  * Both follow what the command's definition declares (`options/define-command.ts`). Code that a call does not need is not loaded.
  */
+import { resolve } from 'node:path';
 import type { DestinationSpec } from '@etcd-ops/bus';
 import type { Host } from '../choose-cluster/list-known.ts';
 import { completeCall, readCommandLine, type CommandLine } from '../command-line/command-line.ts';
 import { usesOfCall, type Call } from '../options/call.ts';
 import type { Command } from '../options/define-command.ts';
+import { defaultConfigPaths } from '../settings/service-folders.ts';
 
 /** @throws UsageError for an invalid setting; EtcdOpsError if a workstation would add an unencrypted backup to encrypted backups. */
 export async function readCall(
@@ -42,7 +44,9 @@ export async function readCall(
     ...(likeDaemon && { likeDaemon }),
   };
   const overridden = command.overrideSettings?.({ options, settings, words: call.words });
-  return { ...call, kind: 'run', settings, options: overridden ?? options, failureNote };
+  const defaults = Object.values(defaultConfigPaths(host));
+  const file = call.saved && { ...call.saved, isDefault: defaults.includes(resolve(call.saved.path)) };
+  return { ...call, kind: 'run', saved: file, settings, options: overridden ?? options, failureNote };
 }
 
 async function ignoresSavedHosts(call: Call, host: Host): Promise<boolean> {

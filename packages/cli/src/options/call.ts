@@ -26,6 +26,8 @@ export type CallOptions = Readonly<
 /** The configuration file that a call uses: the file that --config names, or the default file. */
 export interface SavedSettings {
   readonly path: string;
+  /** Whether commands find the file without --config. `readCall` sets this field. */
+  readonly isDefault?: boolean;
   /** The kind of machine for which `init` wrote the file; undefined for any other file. */
   readonly role: 'host' | 'workstation' | undefined;
   /** The values that the file sets for the command, including values that a flag or an environment variable overrides. */

@@ -25,6 +25,7 @@ import { openFleet } from './open-fleet.ts';
 import { openKubeTarget } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
+import { findSavedFlags } from './saved-flags.ts';
 import type { UiOptions } from './ui-flags.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 
@@ -53,6 +54,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       fleet: fleet?.fleet,
       live: new Map(live === undefined ? [] : [[name, live.cluster]]),
       kubeTarget,
+      savedFlags: findSavedFlags(),
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
       accessFile: options.accessFile,

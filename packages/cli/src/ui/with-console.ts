@@ -3,6 +3,7 @@ import { shellLine } from '@etcd-ops/texts';
 import { reportFailure } from '../failure/failure.ts';
 import { say } from '../output/say.ts';
 import { clusterAccess } from './cluster-access.ts';
+import { findSavedFlags } from './saved-flags.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import type { Beside } from '@etcd-ops/daemon';
 import { serveBesideDaemon } from '@etcd-ops/daemon/console';
@@ -28,6 +29,7 @@ export async function serveConsoleOf(
   await serveBesideDaemon(daemon, {
     ...place,
     access: clusterAccess(options, place),
+    savedFlags: findSavedFlags(),
     writeClusters: options.writeClusters,
     port: options.uiPort ?? 0,
     accessFile: options.uiAccessFile,

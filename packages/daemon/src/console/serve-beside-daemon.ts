@@ -1,11 +1,11 @@
 import { connectBus, connectToDaemon } from '@etcd-ops/bus';
-import { FleetLines, RemoteReads } from '@etcd-ops/gateway';
+import { FleetLines, RemoteReads, type GatewayOptions } from '@etcd-ops/gateway';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
 import { DaemonClusters, refuseUnknownClusters, type ClusterAccess } from './daemon-clusters.ts';
 import { serveConsole } from './serve-console.ts';
 import type { Daemon, NatsAccess } from '../run/start-daemon.ts';
 
-export interface BesideDaemonOptions {
+export interface BesideDaemonOptions extends Pick<GatewayOptions, 'savedFlags'> {
   stateDir: string;
   /** An external NATS server to use instead of the daemon's private nats-server. */
   nats?: NatsAccess | undefined;
@@ -31,7 +31,7 @@ const START_MS = 60_000;
 
 /** Serves the console in the daemon's process, until the signal is aborted. */
 export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options: BesideDaemonOptions): Promise<void> {
-  const { stateDir, nats, access, port, accessFile, onFailure, signal } = options;
+  const { stateDir, nats, access, savedFlags, port, accessFile, onFailure, signal } = options;
   await using opened = new AsyncDisposableStack();
   const name = 'etcd-ops ui';
   const bus = opened.use(
@@ -61,7 +61,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
   const fleet = { bus, lines, flags, nats: nats === undefined ? undefined : { servers: [server] }, nearby };
   const reads = new RemoteReads({ ...fleet, place: stateDir });
   const { link, hasUsers } = await serveConsole(
-    { reads, fleet, isDaemon: nats === undefined, port, accessFile, onFailure },
+    { reads, fleet, savedFlags, isDaemon: nats === undefined, port, accessFile, onFailure },
     opened,
   );
   const another = nats === undefined ? ['--state-dir', stateDir] : flags;

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import { stretched } from '@etcd-ops/core';
 import { ProgressMemory } from '@etcd-ops/service-kit/progress';
+import type { SavedFlags } from '@etcd-ops/texts';
 import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod';
 import type { Reads } from '@etcd-ops/actions/browse';
@@ -45,6 +46,8 @@ export interface GatewayOptions {
   live?: ReadonlyMap<string, LiveCluster>;
   /** The Kubernetes API server through which this process restores deleted objects. */
   kubeTarget?: KubeTarget | undefined;
+  /** The flags that the pages omit from suggested commands. The commands in API responses keep all their flags. */
+  savedFlags?: SavedFlags | undefined;
   version: string;
   /** The directory of the built pages. Without it, only the API is served. */
   pages?: string | undefined;
@@ -127,7 +130,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   });
   await describeApi(app, version);
   await access.addRoutes(app);
-  await app.register(sessionRoutes(access, fleet?.lines), { prefix: '/api/v1' });
+  await app.register(sessionRoutes(access, fleet?.lines, options.savedFlags), { prefix: '/api/v1' });
   await app.register(routes(reads), { prefix: '/api/v1' });
   await app.register(keptTextRoutes(), { prefix: '/api/v1' });
   const trail = fleet === undefined || signIn === undefined ? recent : storedActions(fleet.bus);

@@ -1,5 +1,5 @@
 import { rightSchema, sessionQuerySchema, sessionSchema, type SessionFacts } from '@etcd-ops/http-api';
-import { commandPrefix } from '@etcd-ops/texts';
+import { shownPrefix } from '@etcd-ops/texts';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { ANONYMOUS, type Session } from '../access/session.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
@@ -12,7 +12,7 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
     isSignedIn: session !== ANONYMOUS,
     ...ways,
     rights: rightSchema.options.filter((right) => session.can(right, cluster)),
-    ...(session !== ANONYMOUS && commandPrefix() !== '' && { commandPrefix: commandPrefix() }),
+    ...(session !== ANONYMOUS && shownPrefix() !== '' && { commandPrefix: shownPrefix() }),
     ...(user === undefined ? {} : { user }),
     ...(endsAtMs === undefined ? {} : { endsAt: new Date(endsAtMs).toISOString() }),
   };
@@ -23,7 +23,11 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
  * actions to offer.
  * @param lines The cache of cluster reports, if the console shows a fleet.
  */
-export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> | undefined): FastifyPluginAsyncZod {
+export function sessionRoutes(
+  { ways }: Access,
+  lines: Pick<FleetLines, 'read'> | undefined,
+  savedFlags: SessionFacts['savedFlags'],
+): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/session',
@@ -37,7 +41,10 @@ export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> 
       async ({ session, query }) => {
         // Prefetch the clusters' status reports. The page requests them next, and listing a thousand clusters is slow.
         if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
-        const facts = describeSession(session, ways, query.cluster);
+        const facts = {
+          ...describeSession(session, ways, query.cluster),
+          ...(savedFlags !== undefined && session.can('see', savedFlags.cluster) && { savedFlags }),
+        };
         return lines === undefined ? facts : { ...facts, hasFleet: true as const };
       },
     );

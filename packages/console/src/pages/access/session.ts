@@ -1,5 +1,5 @@
 import type { SessionFacts } from '@etcd-ops/http-api';
-import { withCommandPrefix } from '@etcd-ops/texts';
+import { withCommandPrefix, withoutSavedFlags } from '@etcd-ops/texts';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import { ask } from '../base/api.ts';
 import { forgetUnsaved, mayLeave } from '../base/unsaved.ts';
@@ -28,9 +28,10 @@ export function useKnownSession(): SessionFacts | undefined {
   return useQueryClient().getQueryData<SessionFacts>([KEY, undefined]);
 }
 
-/** Rewrites the commands in a text with this deployment's command prefix, so that they can be pasted into a shell. */
+/** Rewrites the commands in a text for a shell in this deployment: with its command prefix, and without the flags that are saved there. */
 export function usePrefixedCommands(text: string): string {
-  return withCommandPrefix(text, useKnownSession()?.commandPrefix ?? '');
+  const { commandPrefix = '', savedFlags } = useKnownSession() ?? {};
+  return withCommandPrefix(savedFlags === undefined ? text : withoutSavedFlags(text, savedFlags), commandPrefix);
 }
 
 export async function signIn(user: string, password: string): Promise<SessionFacts> {
