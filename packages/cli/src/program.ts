@@ -3,10 +3,12 @@ import {
   localize,
   shortened,
   showTimesIn,
+  suggestSudo,
   visible,
   type LocalizedText,
   withCommandPrefix,
 } from '@etcd-ops/texts';
+import { needsSudo } from './call/needs-sudo.ts';
 import { readCall } from './call/read-call.ts';
 import { runCall } from './call/run-call.ts';
 import { findCommand, isCommand } from './commands/find-command.ts';
@@ -70,6 +72,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   }
   showTimesIn(zoneOfReader(call.settings.values(), context.environment));
   setCurrentCall(call);
+  suggestSudo(needsSudo(call, host));
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
   for (const message of [...said, ...call.notes]) {

@@ -10,7 +10,12 @@ export function emitJson(data: unknown): void {
 }
 
 export function emitText(text: string): void {
-  process.stdout.write(`${visible(withCommandPrefix(text))}\n`);
+  emitUnprefixed(withCommandPrefix(text));
+}
+
+/** Prints a text that contains values from etcd. A command inside such a value must not get the deployment's prefix. */
+export function emitUnprefixed(text: string): void {
+  process.stdout.write(`${visible(text)}\n`);
 }
 
 export type FactRow = readonly (string | LocalizedText)[];

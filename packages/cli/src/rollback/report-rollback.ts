@@ -1,5 +1,5 @@
 import type { RollbackChange, RollbackResult } from '@etcd-ops/actions/rollback';
-import { formatCount, formatTime } from '@etcd-ops/texts';
+import { formatCount, formatTime, withCommandPrefix } from '@etcd-ops/texts';
 import { foldedLines, isFolded, UNFOLDED_ROWS_MAX } from '../undelete/fold-changes.ts';
 import {
   failureRows,
@@ -33,7 +33,8 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
   const texts = ROLLBACK_TEXTS[style.language];
   const { revision, continues, unpinnable, changes, present, leftOut } = result;
   const counts = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
-  return paragraphs([
+  const diffs = diffLines(changes, report);
+  const parts = [
     ...volumePlanParagraphs(result, report),
     [
       texts.moment(when(result, report), formatCount(revision)),
@@ -41,13 +42,14 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
     ],
     [...warningLines(result, report), ...(unpinnable === true ? [texts.unpinnable] : [])],
     changeLines(changes, report),
-    diffLines(changes, report),
+    diffs,
     guessedTtlLines(changes, report),
     ...guardParagraphs(result, report),
     changes.some(({ leased }) => leased === true) ? [texts.leasedHint] : [],
     guardLines(result, report),
     [texts.total(counts, present, leftOut.length)],
-  ]);
+  ];
+  return paragraphs(parts.map((lines) => (lines === diffs ? lines : lines.map((line) => withCommandPrefix(line)))));
 }
 
 export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle): string {

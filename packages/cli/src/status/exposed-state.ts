@@ -13,7 +13,7 @@ export function exposedStateNotes(clusterName: string, store: StoreSpec, stateDi
   return [...new Set([stateDir, stateDirectory({ storageProvider: 'Local', bucket: store.bucket, clusterName })])]
     .filter((path) => existsSync(join(path, 'nats')) && isInStore(path, store))
     .map((path) => ({
-      en: `The state directory ${path} contains etcd's data in plain text, next to the encrypted backups. Run \`etcd-ops init\` again on its host, or see docs/operations/encryption.md#the-state-directory.`,
-      zh: `状态目录 ${path} 以明文保存着 etcd 的数据，且位于加密备份旁。请在其主机上再次运行 \`etcd-ops init\`，或参见 docs/zh/operations/encryption.md#the-state-directory。`,
+      en: `The state directory ${path} contains etcd's data in plain text, next to the encrypted backups. Run \`sudo etcd-ops init\` again on its host, or see docs/operations/encryption.md#the-state-directory.`,
+      zh: `状态目录 ${path} 以明文保存着 etcd 的数据，且位于加密备份旁。请在其主机上再次运行 \`sudo etcd-ops init\`，或参见 docs/zh/operations/encryption.md#the-state-directory。`,
     }));
 }

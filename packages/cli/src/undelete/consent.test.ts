@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { World } from '@etcd-ops/actions/undelete/testing';
 import { encryptValue } from '@etcd-ops/kubernetes/encryption';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { commandsIn } from './testing/command-in-world.ts';
 
 const [GONE, EDITED, ADDED] = ['configmaps/shop/gone', 'configmaps/shop/edited', 'configmaps/shop/added'];
@@ -91,6 +91,17 @@ test('rollback asks for another cluster and for each guarded deletion, which --y
     expect.stringContaining('shop/data'),
     [],
   ]);
+});
+
+test("a command inside a value does not get the deployment's prefix", async () => {
+  vi.stubEnv('ETCD_OPS_COMMAND_PREFIX', 'sudo etcd-ops');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const world = new World('api-server', { [EDITED]: { data: { command: 'etcd-ops backup' } } });
+  const revision = await world.backUp();
+  world.objects.patch(EDITED, { data: { command: 'etcd-ops status' } });
+  const { printed } = await (await commandsIn(world))(`rollback -n shop --revision ${revision} --yes`);
+  expect(printed).toContain('command: etcd-ops backup');
+  expect(printed).toContain('sudo etcd-ops rollback');
 });
 
 test('diff, rollback and its printed undo agree about a namespace, and what is refused is a failure', async () => {

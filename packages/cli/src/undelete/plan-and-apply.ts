@@ -12,7 +12,7 @@ import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/re
 import { undoFlags } from '../options/connection-flags.ts';
 import { ANY_VALUE, flagWords } from '../options/flag-words.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import { emitJson, emitText } from '../output/emit.ts';
+import { emitJson, emitText, emitUnprefixed } from '../output/emit.ts';
 import { writeStderr } from '../output/say.ts';
 import type { CheckRegistry } from './registry-choice.ts';
 import { holderLines } from './report-namespaces.ts';
@@ -26,6 +26,7 @@ import { VOLUME_TEXTS } from './volume-texts.ts';
 interface Steps<Request, Result> {
   prepare: (dialog: UndoDialog<Result>, permissions: { cancelDeletion?: true }) => Promise<UndoPlan<Request, Result>>;
   checkRegistry: CheckRegistry;
+  /** The suggested commands in the result already have their prefix. */
   renderPlan: (result: Result, style: ReportStyle) => string;
   hasWork: (result: Result) => boolean;
   /** Asks the user, and returns the request with the permissions that were given. */
@@ -65,7 +66,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     requestedMs: options.time,
     flags: [...undoFlags(options), ...flagWords(options, { destination: ANY_VALUE, kubeTarget: ANY_VALUE })],
   };
-  if (options.output === 'table') emitText(steps.renderPlan(result, style));
+  if (options.output === 'table') emitUnprefixed(steps.renderPlan(result, style));
   if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {
     result = urgent.complete(
       await steps.apply({ ...plan, request: { ...(await steps.confirm(result)), ...permissions } }).catch(explain),

@@ -11,7 +11,7 @@ import {
   type UndeleteResult,
 } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
+import { inEachLanguage, terminalLanguage, withCommandPrefix } from '@etcd-ops/texts';
 import { refusePastTarget } from '../at/past-target.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
@@ -67,7 +67,7 @@ async function undelete(
   await planAndApply(options, {
     prepare: (dialog, permissions) => prepareUndelete({ ...request, ...permissions }, context, dialog),
     checkRegistry,
-    renderPlan,
+    renderPlan: (result, style) => withCommandPrefix(renderPlan(result, style)),
     hasWork: ({ returns }) => returns.length > 0,
     confirm: (result) => askToWrite(result, target, run),
     apply: async (plan) => (await applyUndelete(plan, context)).result,

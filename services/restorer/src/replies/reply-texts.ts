@@ -1,4 +1,4 @@
-import { withCommandPrefix } from '@etcd-ops/texts';
+import { commandPrefix, withCommandPrefix } from '@etcd-ops/texts';
 import { isFields, type Fields } from './loose-fields.ts';
 
 /** The reply fields that contain text for people. Other fields may contain machine-readable times or user data, and are never rewritten. */
@@ -22,7 +22,7 @@ export function rewriteFields(reply: Fields, names: readonly string[], rewrite: 
 
 /** Adds the deployment's command prefix to the commands in a reply. */
 export function withPrefixedCommands(reply: Fields): Fields {
-  return withPaste(rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text)));
+  return withPaste(rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text, commandPrefix())));
 }
 
 /**
@@ -33,7 +33,7 @@ function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {
     if (PARTS.has(name) && isFields(value)) return [[name, withPaste(value)]];
     const isCommand = typeof value === 'string' && (name === 'command' || name === 'follow');
-    const paste = isCommand ? withCommandPrefix(value) : value;
+    const paste = isCommand ? withCommandPrefix(value, commandPrefix()) : value;
     return Object.entries({ ...(paste !== value && { paste }), [name]: value });
   });
   return Object.fromEntries(fields);

@@ -1,5 +1,5 @@
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import { withCommandPrefix, type Language, commandPrefix } from '@etcd-ops/texts';
+import { withCommandPrefix, type Language, shownPrefix } from '@etcd-ops/texts';
 import type { ChatFormat } from './chat-formats.ts';
 
 /**
@@ -14,7 +14,7 @@ const REST_BYTES = 120;
 
 /** Returns the chat messages for some events, each within the service's size limit. Deletions come first. */
 export function chatMessages(events: readonly NotifiedEvent[], format: ChatFormat, language: Language): string[] {
-  const bytesMax = format.textBytesMax - REST_BYTES - Buffer.byteLength(commandPrefix());
+  const bytesMax = format.textBytesMax - REST_BYTES - Buffer.byteLength(shownPrefix());
   const ordered = events.toSorted(
     (left, right) => Number(right.what === 'deletion') - Number(left.what === 'deletion'),
   );

@@ -58,6 +58,7 @@ describe('the optional features in etcd-ops-snapshot.service', skipFor(missingFo
     await host.shell(`cd /etc/etcd-ops
       printf '%s\\n' 'listen: 0.0.0.0:${gateway.port}' 'tls: { certFile: console-tls.pem, keyFile: console-tls.key }' >access.yaml
       echo '${PASSWORD}' | etcd-ops ui-user add ada --role admin
+      touch /usr/bin/sudo
       chown etcd-ops users.json console-tls.key /var/lib/etcd-ops
       printf '%s\\n' 'ui: true' 'ui-access-file: /etc/etcd-ops/access.yaml' 'notify-command: [notify]' 'notify-interval: 1s' \\
         'proof-command: check-restore' 'proof-schedule: "*/10 * * * * *"' >config.yaml
@@ -106,6 +107,20 @@ describe('the optional features in etcd-ops-snapshot.service', skipFor(missingFo
   test('the notification command receives an alarm', async () => {
     await keys.deletePrefix('/app/');
     await untilWritten('notified', /deletion/);
+  });
+
+  test('commands for people begin with sudo, and those in JSON do not', async () => {
+    await untilWritten('notified', /sudo etcd-ops undelete --deletion/);
+    await untilWritten('notified', /"command":\["etcd-ops","undelete"/);
+    expect(await host.shell('etcd-ops status')).toMatch(/^ +sudo etcd-ops undelete --deletion/m);
+    expect(await host.shell('etcd-ops status -o json')).not.toContain('sudo');
+  });
+
+  test.for(['status', 'check', 'list', 'undelete --prefix /app/'])('`%s` without sudo asks for it', async (command) => {
+    const asUser = 'setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent';
+    const output = await host.shell(`cd /tmp; ${asUser} etcd-ops ${command} 2>&1 || echo "exit code $?"`);
+    expect(output).toMatch(/^etcd-ops: [^\n]*config\.yaml, so run this command with sudo.*exit code 2\n$/s);
+    expect(output.match(/sudo/g)).toHaveLength(1);
   });
 
   test('the daemon has not crashed', async () => {
