@@ -64,6 +64,7 @@ export {
   noticeRecords,
   senderLeases,
 } from './state.ts';
+export { forgetRemovedCluster } from './forget-cluster.ts';
 export { readDelivery, recordDelivery } from './delivery.ts';
 export { askFleetPage } from './services/ask-fleet-page.ts';
 export { readActions } from './read-actions.ts';

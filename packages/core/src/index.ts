@@ -373,7 +373,12 @@ export { fetchDeltas } from './operations/restore/fetch-deltas.ts';
 export { ReadCache, withReadCache } from './repository/read-cache.ts';
 export { readInventory } from './repository/read-inventory.ts';
 export { outlastOutages, OUTAGE_PHASE, OUTAGE_RETRIES } from './storage/common/outage-wait.ts';
-export { listingCacheOf, withFreshEnd, type ListingAges } from './repository/listing-cache/listing-cache.ts';
+export {
+  dropListingCache,
+  listingCacheOf,
+  withFreshEnd,
+  type ListingAges,
+} from './repository/listing-cache/listing-cache.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { LaterFormatError } from './base/checked-json.ts';
 export { zodOptions } from './base/zod-options.ts';

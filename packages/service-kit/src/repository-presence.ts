@@ -32,6 +32,11 @@ export class RepositoryPresence {
     if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
 
+  /** Forgets what was seen of a cluster, because a cluster that is added with the same name may have an empty repository. */
+  forget(cluster: string): void {
+    for (const place of this.#seen.keys()) if (place.endsWith(`\n${cluster}`)) this.#seen.delete(place);
+  }
+
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
     const place = repositoryId(spec, store);

@@ -115,6 +115,8 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   });
   const unsubscribe = clusters.subscribe((change) => {
     if (change.kind === 'removed') etcd.forget(change.spec.name);
+    // The backups of an earlier cluster with this name may have been deleted since they were listed.
+    if (change.kind === 'added') void stores.forget(change.spec.name);
   });
   const stopMeasuring = measure(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
   const { machine } = options;

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
+  dropListingCache,
   openStore,
   STORE_OPERATIONS,
   STORE_PROVIDERS,
@@ -49,6 +50,13 @@ export class StoreConnections {
    */
   successesOf(store: ObjectStore): number {
     return this.#successes.get(store)?.count ?? 0;
+  }
+
+  /** Drops the cached listings of a cluster's repositories. */
+  async forget(cluster: string): Promise<void> {
+    for (const store of await Promise.allSettled(this.#stores.values())) {
+      if (store.status === 'fulfilled') dropListingCache(store.value, cluster);
+    }
   }
 
   async close(): Promise<void> {

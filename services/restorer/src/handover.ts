@@ -2,6 +2,7 @@ import {
   captureStartKey,
   captureStarts,
   clusterKey,
+  clusterSpecs,
   owners,
   WATCHER_SILENCE_MS,
   WATCHERS_PREFIX,
@@ -15,7 +16,7 @@ const HANDOVER_MS = 15_000;
 
 /**
  * Returns a function that tells since when the capture of a cluster without an owner has been starting. That is the case only while a
- * watcher is running, and only shortly after the cluster was released or the first watcher started. The function returns undefined for any
+ * watcher is running, and only shortly after the cluster was added or released, or the first watcher started. The function returns undefined for any
  * other cluster without an owner, because nothing is about to capture it.
  */
 export function handoverReader(bus: Bus): (spec: ClusterSpec) => Promise<string | undefined> {
@@ -24,8 +25,10 @@ export function handoverReader(bus: Bus): (spec: ClusterSpec) => Promise<string 
     if (snapshots.deltaPeriodMs === 0) return undefined;
     const runningSinceMs = await (watchers ??= readable(watchersRunSince(bus)));
     if (runningSinceMs === undefined) return undefined;
-    const releasedMs = (await readable(owners(bus).changedMs(clusterKey(cluster)))) ?? 0;
-    const sinceMs = Math.max(runningSinceMs, releasedMs);
+    const [releasedMs = 0, addedMs = 0] = await Promise.all(
+      [owners(bus), clusterSpecs(bus)].map((bucket) => readable(bucket.changedMs(clusterKey(cluster)))),
+    );
+    const sinceMs = Math.max(runningSinceMs, releasedMs, addedMs);
     if (Math.abs(Date.now() - sinceMs) > HANDOVER_MS) return undefined;
     const saved = await readable(captureStarts(bus).get(captureStartKey(cluster)));
     return saved?.value.at ?? new Date(sinceMs).toISOString();

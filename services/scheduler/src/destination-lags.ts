@@ -16,6 +16,10 @@ export class DestinationLags {
     this.#clusters.clear();
   }
 
+  forget(cluster: string): void {
+    this.#clusters.delete(cluster);
+  }
+
   note({ kind, cluster, ok, tick, finishedAt, summary }: TaskResult): void {
     if (!ok) return;
     const progress = this.#clusters.get(cluster);

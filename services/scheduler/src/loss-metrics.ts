@@ -50,6 +50,10 @@ export class LossMetrics {
     this.#clusters.clear();
   }
 
+  forget(cluster: string): void {
+    this.#clusters.delete(cluster);
+  }
+
   /** Processes one entry of the task history. Entries MUST come in order. */
   note(result: TaskResult): void {
     const losses = this.#clusters.get(result.cluster) ?? { jumps: [] };

@@ -184,6 +184,11 @@ class SchedulerService implements Service {
       }
     });
     const losses = new LossMetrics(gauges);
+    const stopForgetting = clusters.subscribe(({ kind, spec }) => {
+      if (kind !== 'removed') return;
+      lags.forget(spec.name);
+      losses.forget(spec.name);
+    });
     let isCaughtUp = false;
     const onRestart = (): void => {
       growths.clear();
@@ -195,12 +200,12 @@ class SchedulerService implements Service {
     // snapshot has already been taken since.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
-      lags.note(result);
       if (this.#recipients.noteResult(result) || !result.ok) {
         this.#disruptions.set(result.cluster, (this.#disruptions.get(result.cluster) ?? 0) + 1);
       }
       if (clusters.get(result.cluster) !== undefined) {
         noteResult(gauges, result);
+        lags.note(result);
         losses.note(result);
       }
       if (isCaughtUp || isNewest) this.#requestTiebreaker(result, dispatcher, signal);
@@ -221,6 +226,7 @@ class SchedulerService implements Service {
       .catch((error: unknown) => {
         if (!signal.aborted) throw error;
       })
-      .finally(stopShowing);
+      .finally(stopShowing)
+      .finally(stopForgetting);
   }
 }

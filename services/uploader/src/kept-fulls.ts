@@ -22,7 +22,7 @@ export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
   async keep(cluster: string, full: Full): Promise<void> {
     const replaced = this.take(cluster);
     const review = async (): Promise<void> => {
-      if (monotonicMs() - full.spooledAtMs >= KEPT_MS_MAX || (await this.#isRoomShort?.())) await this.#drop(cluster);
+      if (monotonicMs() - full.spooledAtMs >= KEPT_MS_MAX || (await this.#isRoomShort?.())) await this.drop(cluster);
     };
     const expiry = setInterval(() => void review().catch(() => undefined), POLL_MS).unref();
     this.#kept.set(cluster, { full, expiry });
@@ -40,10 +40,10 @@ export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
 
   /** Deletes the oldest snapshots until at most `count` are left. */
   async trim(count: number): Promise<void> {
-    for (const cluster of this.#kept.keys()) if (this.#kept.size > count) await this.#drop(cluster);
+    for (const cluster of this.#kept.keys()) if (this.#kept.size > count) await this.drop(cluster);
   }
 
-  async #drop(cluster: string): Promise<void> {
+  async drop(cluster: string): Promise<void> {
     await this.take(cluster)?.[Symbol.asyncDispose]();
   }
 }

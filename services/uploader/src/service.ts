@@ -65,10 +65,22 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
         metrics.spoolBytes.set({}, bytes);
         metrics.spoolFreeBytes.set({}, freeBytes);
       });
-      loops = [createDeltaService(context, settings, metrics), createFullService(context, settings, metrics, spool)];
+      const presence = new RepositoryPresence(context.bus);
+      const kept = new KeptFulls<SpooledFull>(() => spool.isRoomShort());
+      // This waits until a name is added again, because the last changes of a removed cluster must not go to an unmounted disk.
+      const stopForgetting = context.clusters.subscribe(({ kind, spec }) => {
+        if (kind !== 'added') return;
+        presence.forget(spec.name);
+        void kept.drop(spec.name).catch(() => undefined);
+      });
+      loops = [
+        createDeltaService(context, settings, metrics, presence),
+        createFullService(context, settings, metrics, { spool, presence, kept }),
+      ];
       try {
         await runTogether(loops, signal);
       } finally {
+        stopForgetting();
         stopMeasuring();
       }
     },
@@ -98,10 +110,14 @@ export async function storeEventStream(
   return await runDeltaTask(task, { ...options, review });
 }
 
-function deltaOptionsOf(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics) {
+function deltaOptionsOf(
+  context: ServiceContext,
+  settings: UploaderOptions,
+  metrics: UploaderMetrics,
+  presence = new RepositoryPresence(context.bus),
+) {
   const { bus, openStore, logger, clock } = context;
   const { deltaObjectBytesMax } = settings;
-  const presence = new RepositoryPresence(bus);
   return async (spec: ClusterSpec, signal: AbortSignal): Promise<DeltaTaskOptions> => {
     const store = await openStore(spec.store);
     if (settings.isOnRequest !== true) await presence.require(spec, store);
@@ -109,9 +125,14 @@ function deltaOptionsOf(context: ServiceContext, settings: UploaderOptions, metr
   };
 }
 
-function createDeltaService(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics): Service {
+function createDeltaService(
+  context: ServiceContext,
+  settings: UploaderOptions,
+  metrics: UploaderMetrics,
+  presence: RepositoryPresence,
+): Service {
   const { bus, logger, clock } = context;
-  const prepare = deltaOptionsOf(context, settings, metrics);
+  const prepare = deltaOptionsOf(context, settings, metrics, presence);
   const tasks = createTaskService({
     name: 'uploader-delta',
     context,
@@ -146,12 +167,10 @@ function createFullService(
   context: ServiceContext,
   settings: UploaderOptions,
   metrics: UploaderMetrics,
-  spool: Spool,
+  { spool, presence, kept }: { spool: Spool; presence: RepositoryPresence; kept: KeptFulls<SpooledFull> },
 ): Service {
   const { bus, etcd, openStore, logger, clock } = context;
   const { spoolBytesMax, deltaObjectBytesMax } = settings;
-  const presence = new RepositoryPresence(bus);
-  const kept = new KeptFulls<SpooledFull>(() => spool.isRoomShort());
   return createTaskService({
     name: 'uploader-full',
     context,

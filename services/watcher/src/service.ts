@@ -1,5 +1,6 @@
 import {
   clusterKey,
+  clusterSpecs,
   dispatchTask,
   owners,
   type Bus,
@@ -236,10 +237,10 @@ function healthOf(captures: ReadonlyMap<string, ClusterCapture>): ServiceHealth 
  */
 async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, signal: AbortSignal): Promise<void> {
   const { bus, clock, logger } = context;
-  const messageId = `full/${spec.name}/first`;
+  const id = `full/${spec.name}/first`;
   const task: FullTask = {
     version: 1,
-    id: messageId,
+    id,
     kind: 'full',
     cluster: spec.name,
     pool: 'any',
@@ -249,7 +250,9 @@ async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, sign
   await retry(
     async () => {
       if ((await readRepositoryPoint(context, spec))?.hasFull === true) return;
-      const outcome = await dispatchTask(bus, task, { messageId });
+      // NATS would drop the request as a duplicate if an earlier cluster with this name had just sent the same message id.
+      const revision = (await clusterSpecs(bus).get(clusterKey(spec.name)))?.revision ?? 0;
+      const outcome = await dispatchTask(bus, task, { messageId: `${id}/${revision}` });
       logger.info({ cluster: spec.name, outcome }, 'Deltas are turned off; requested only the first full snapshot');
     },
     { signal, clock },

@@ -1,5 +1,6 @@
+import { isEtcdOpsError } from '@etcd-ops/core';
 import type { StreamState } from 'nats';
-import { toBusError } from '../bus-error.ts';
+import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { leaderInfo } from '../leader-info.ts';
 import { eventsStream } from '../names.ts';
@@ -30,6 +31,14 @@ export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFact
   } catch (error) {
     throw toBusError(error, `Asking for the event stream of ${cluster}`);
   }
+}
+
+/** Like `streamFacts`, but returns undefined if the stream does not exist. */
+export async function streamFactsIfAny(bus: Bus, cluster: string): Promise<StreamFacts | undefined> {
+  return await streamFacts(bus, cluster).catch((error: unknown) => {
+    if (isEtcdOpsError(error) && isApiError(error.cause, API_ERROR.streamNotFound)) return undefined;
+    throw error;
+  });
 }
 
 /**

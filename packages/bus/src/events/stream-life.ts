@@ -7,6 +7,7 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
+import { forgetRemovedCluster } from '../forget-cluster.ts';
 import {
   bucketStream,
   clusterKey,
@@ -18,7 +19,7 @@ import {
 } from '../names.ts';
 import { clusterSpecs, positions } from '../state.ts';
 import { ensureEventStream, removeEventStream, type EventStreamOptions } from '../topology.ts';
-import { streamFacts, type StreamFacts } from './stream-facts.ts';
+import { streamFactsIfAny, type StreamFacts } from './stream-facts.ts';
 
 /** The error codes for insufficient storage, which differ between a single server and a NATS cluster. */
 const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
@@ -45,6 +46,7 @@ export async function withEventStream<T>(
     await releaseRemovedStreams(bus);
     await ensureEventStream(bus, cluster, options);
   }
+  await forgetRemovedCluster(bus, cluster);
   const written = await writeSpec();
   // Create the stream again if it is missing. If this cluster is being added again after a removal, an uploader may have deleted the stream
   // just before the new spec was written.
@@ -71,10 +73,7 @@ export async function releaseStream(
   forgetPosition = (key: string): Promise<unknown> => positions(bus).delete(key),
 ): Promise<StreamFacts | undefined> {
   const position = await positions(bus).get(positionKey(cluster));
-  const facts = await streamFacts(bus, cluster).catch((error: unknown) => {
-    if (isCausedBy(error, API_ERROR.streamNotFound)) return undefined;
-    throw error;
-  });
+  const facts = await streamFactsIfAny(bus, cluster);
   if (!(await isRemovedCluster(bus, cluster))) return undefined;
   if (facts !== undefined && facts.messages > 0 && position?.value.sequence !== facts.lastSequence) return facts;
   if (facts !== undefined) await removeEventStream(bus, cluster);

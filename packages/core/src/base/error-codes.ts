@@ -209,7 +209,7 @@ export const ERROR_CODES = {
     cause:
       'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon. If there is an off-site copy, copy it back before you start over: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon, or in a fleet with the NATS request `etcdops.snapshot`. If there is an off-site copy, copy it back before you start over: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 

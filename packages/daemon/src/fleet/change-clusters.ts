@@ -17,7 +17,13 @@ import { requireNatsRoom, requireNoLoss } from './apply/refusals.ts';
 import { planWithinRoom } from './apply/reserve-streams.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
+import { explainDeletion } from './explain-deletion.ts';
 import { readSpecs, readFleetSpec, type StoredSpec } from './read-specs.ts';
+
+const BACKUPS_STAY = {
+  en: 'The backups stay restorable, but retention and test restores no longer apply to them.',
+  zh: '备份仍可恢复，但不再清理或验证。',
+};
 
 export interface ChangeOptions {
   /** Whether an unreachable etcd is an error instead of a warning. */
@@ -183,7 +189,10 @@ export async function removeCluster(
   const { spec, revision } = forgotten ? { spec: forgotten, revision: undefined } : await readFleetSpec(bus, name);
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
   const backups = describeRepository(spec);
-  const change = { cluster: name, action: 'removed' as const, backups, warnings: forgotten ? [] : fileWarning(spec) };
+  // The secondary stores of an unregistered cluster are unknown, because its spec is copied from another cluster.
+  const kept = [BACKUPS_STAY, explainDeletion(forgotten ? { ...spec, destinations: [] } : spec)];
+  const warnings = [...(forgotten ? [] : fileWarning(spec)), ...kept];
+  const change = { cluster: name, action: 'removed' as const, backups, warnings };
   if (options.dryRun) return change;
   await options.confirm(backups);
   if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changedMeanwhile(name);

@@ -93,6 +93,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     if (change.kind === 'changed' && !isSameRetention(change.spec.retention, change.previous.retention)) {
       repositories.forget(change.spec.name);
     }
+    if (change.kind === 'removed') repositories.remove(change.spec.name);
   });
   stop.addEventListener('abort', unsubscribe, { once: true });
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);

@@ -156,6 +156,12 @@ export class RepositoryReadings {
     if (known !== undefined) known.tasks = undefined;
   }
 
+  /** Discards everything about a removed cluster. The repair would otherwise report a new repository with its name as a loss. */
+  remove(cluster: string): void {
+    this.#known.delete(cluster);
+    this.#due.delete(cluster);
+  }
+
   #stateOf({ cluster }: ClusterReport): RepositoryState {
     const known = this.#known.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
     this.#known.set(cluster, known);

@@ -1,6 +1,8 @@
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { readFile, writeFile } from 'node:fs/promises';
 import {
+  clusterKey,
+  clusterSpecs,
   connectBus,
   deadSubject,
   doneSubject,
@@ -111,6 +113,10 @@ describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version
 
     await finish(bus, 'full', { summary: { bytes: 1, edge: { verdict: 'ok' } } });
     await finish(bus, 'full', { summary: { edge: { verdict: 'failed' } } });
+    await clusterSpecs(bus).delete(clusterKey('retired'));
+    await finish(bus, 'full', { ...FAILED, taskId: 'of-removed', cluster: 'retired' });
+    const unmanaged = { code: 'CONFIG_INVALID', message: 'not registered', facts: { unmanaged: 'prod' } };
+    await finish(bus, 'full', { ...FAILED, taskId: 'before-added-again', failure: unmanaged });
     await finish(bus, 'full', { ...FAILED, taskId: 'full-1' });
     await finish(bus, 'full', { taskId: 'full-2', summary: { lostKeys: { before: 8, now: 1 } } });
     const starts = [

@@ -1,4 +1,6 @@
 import {
+  clusterKey,
+  clusterSpecs,
   DEAD_STREAM,
   DEAD_SUBJECTS,
   DONE_SUBJECTS,
@@ -80,7 +82,7 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
         ]),
       );
       const hasEvents = (sequence: number): boolean => byLine.get(sequence)!.length > 0;
-      const events = [...byLine.values()].flat();
+      const events = await withoutFailuresOfRemoved(bus, [...byLine.values()].flat());
       const { gaps = [], others = [] } = Object.groupBy(events, ({ what }) => (what === 'gap' ? 'gaps' : 'others'));
       const deliveries = await send(others, options);
       const finish = async (): Promise<void> => {
@@ -107,6 +109,21 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
     if (!signal.aborted) throw error;
   });
   await Promise.all(waiting);
+}
+
+/** Drops the failures of tasks whose cluster has been removed, unless a user is waiting for the task. */
+async function withoutFailuresOfRemoved(bus: Bus, events: readonly LocalizedEvent[]): Promise<LocalizedEvent[]> {
+  const isObsolete = async (event: LocalizedEvent): Promise<boolean> => {
+    const { what, cluster, failure } = event;
+    if (what !== 'failure' || cluster === undefined || isUserRequest(event)) return false;
+    // The fact `unmanaged` shows the removal even if the name has been added again since.
+    if (failure?.facts?.['unmanaged'] !== undefined) return true;
+    return await clusterSpecs(bus)
+      .wasDeleted(clusterKey(cluster))
+      .catch(() => false);
+  };
+  const obsolete = await Promise.all(events.map(isObsolete));
+  return events.filter((_, index) => !obsolete[index]);
 }
 
 /** Waits until the fastest channel has finished, and returns the pending deliveries of all channels. */

@@ -72,6 +72,11 @@ export function listingCacheOf(store: ObjectStore, cluster: string): ListingCach
   return entry.cache;
 }
 
+export function dropListingCache(store: ObjectStore, cluster: string): void {
+  clearTimeout(caches.get(store)?.get(cluster)?.unused);
+  caches.get(store)?.delete(cluster);
+}
+
 /**
  * Returns a cached view of the store that is suitable for finding the newest backup. The newest objects are listed again by this call. The
  * rest of the listing is at most a minute old.

@@ -76,7 +76,7 @@ test('dropped encryption names the keys of all stored fulls', async () => {
 
 test('a pruned cluster names each store that it leaves', async () => {
   expect(await explained(specOf({ name: 'front' }), { prune: true })).toMatch(
-    /with shop\. .*no longer backed up.*\/old.*\/far/,
+    /with shop\. .*no longer backed up.*\/old.*\/far.*delete \/old\/shop\/ and \/far\/shop\/ with/,
   );
 });
 

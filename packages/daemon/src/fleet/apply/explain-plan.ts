@@ -2,6 +2,7 @@ import { clusterOfStream, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import { formatBytes, numberOf, type LocalizedText } from '@etcd-ops/texts';
 import { sharedEndpoints } from '../cluster-warnings.ts';
+import { explainDeletion } from '../explain-deletion.ts';
 import { compareSpecs, type FieldChange } from './compare-specs.ts';
 import { explainChange, explainLeftBehind, type SpecChange } from './field-consequences.ts';
 import { growthOf, type ClusterStep, type FleetPlan, type StreamStep } from './plan-fleet.ts';
@@ -74,7 +75,7 @@ async function explainCluster(
   for (const { store } of [before, ...(before.destinations ?? [])]) {
     texts.push(...(await explainLeftBehind({ ...before, store }, stores)));
   }
-  return texts;
+  return [...texts, explainDeletion(before)];
 }
 
 /** Warns of a probable rename: a cluster in the file has the endpoints of a registered cluster that is missing from the file. */

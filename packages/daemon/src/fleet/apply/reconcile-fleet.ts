@@ -9,7 +9,14 @@
  *    same result as two consecutive runs.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { clusterKey, clusterSpecs, ensureEventStream, releaseRemovedStreams, type Bus } from '@etcd-ops/bus';
+import {
+  clusterKey,
+  clusterSpecs,
+  ensureEventStream,
+  forgetRemovedCluster,
+  releaseRemovedStreams,
+  type Bus,
+} from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
 import { isWrite, planFleet, type ClusterStep, type FleetPlan } from './plan-fleet.ts';
@@ -108,7 +115,10 @@ export function changesOf(steps: readonly ClusterStep[]): ClusterChanges {
 async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if (after === undefined) return (await specs.delete(key, before?.revision)) ? 0 : undefined;
-  if (before === undefined) return await specs.create(key, after);
+  if (before === undefined) {
+    await forgetRemovedCluster(bus, name);
+    return await specs.create(key, after);
+  }
   return before.revision === undefined ? await specs.put(key, after) : await specs.update(key, after, before.revision);
 }
 
