@@ -103,6 +103,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   flushing: {
     files: [
       ...inFolder('packages/bus/src/events', 'flush-events stream-facts'),
+      'packages/bus/src/forget-cluster.ts',
       'services/uploader/src/durable-step.ts',
       ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush choose-cluster/find-capture'),
       ...inFolder(
@@ -117,6 +118,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'services/watcher/src/resume/cluster-claim.test.ts',
       'packages/daemon/src/run/final-delta.test.ts',
       'packages/bus/src/events/*.test.ts',
+      'packages/bus/src/forget-cluster.quick.test.ts',
       'services/uploader/src/*.test.ts',
       'packages/cli/src/{store,choose-cluster}/*.test.ts',
       'packages/actions/src/moment/*.test.ts',
