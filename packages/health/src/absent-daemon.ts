@@ -5,7 +5,7 @@
  */
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import type { Failure } from '@etcd-ops/bus';
+import { readChangeAgeMs, type ClusterReport, type Failure } from '@etcd-ops/bus';
 import {
   etcdSilentMs,
   isLiveWriter,
@@ -16,7 +16,7 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { HANDOVER_MS, MEMBERS_SILENT_MS } from './health-limits.ts';
+import { CHANGING_MS, HANDOVER_MS, MEMBERS_SILENT_MS } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 export type Lease =
@@ -78,6 +78,24 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
     .filter((one) => one.host !== host && one.canCapture !== false && nowMs - one.modifiedAtMs <= one.ttlMs)
     .map((one) => one.host);
   return { state: 'released', host, since, successors: [...claiming, ...waiting] };
+}
+
+/** Returns whether the daemon of a state directory has only just begun to start or to stop, so that some of its services may be missing. */
+export async function isChanging(stateDir: string): Promise<boolean> {
+  return (await readChangeAgeMs(stateDir)) < CHANGING_MS;
+}
+
+/** Returns whether a service is not running, or no watcher has taken a cluster yet. */
+export function isPartialAnswer(
+  services: Readonly<Record<string, boolean>> | undefined,
+  reports: readonly Pick<ClusterReport, 'watcher' | 'capture' | 'schedules'>[],
+): boolean {
+  return (
+    Object.values(services ?? {}).includes(false) ||
+    reports.some(
+      ({ watcher, capture, schedules }) => (watcher ?? capture) === undefined && schedules.deltaPeriodMs !== 0,
+    )
+  );
 }
 
 /** Returns whether the repository shows that no daemon is in contact with etcd. Only then is a silent etcd evidence of an outage. */

@@ -10,6 +10,8 @@ import type { RecoveryFacts } from './problems/recovery-problems.ts';
 export interface HealthFacts {
   /** What the running backup services report about their work on this cluster. */
   report?: ClusterReport | undefined;
+  /** Whether the daemon of `report` is starting or stopping, so that it is normal for its watcher to be absent. */
+  isChanging?: boolean | undefined;
   /** The current status of the etcd members. It overrides the older status in `report`. */
   members?: Assessment | undefined;
   /** What the repository holds, or why it cannot be read. */

@@ -56,6 +56,8 @@ export {
 } from './describe-problem.ts';
 export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
 export {
+  isChanging,
+  isPartialAnswer,
   isUnattended,
   judgeAbsence,
   judgeLease,
@@ -63,6 +65,7 @@ export {
   type AbsentServices,
   type Lease,
 } from './absent-daemon.ts';
+export { judgeVerdict, type Verdict } from './judge-verdict.ts';
 export type { HealthFacts } from './health-facts.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';
@@ -93,5 +96,5 @@ export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { credibleAgeMs, judgeRepository, type LiveHead, type RepositoryContext } from './backups/judge-repository.ts';
-export { CHANGING_MS, copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
+export { copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
 export { alarmPins, type AlarmPin } from './backups/alarm-pins.ts';

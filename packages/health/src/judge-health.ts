@@ -40,8 +40,11 @@ const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
  */
 export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
   const { report } = facts;
-  const reported =
+  const all =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
+  const reported = all.filter(
+    (one) => !(facts.isChanging === true && one.id === 'not-captured' && failureCode(one) === ''),
+  );
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
   const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);

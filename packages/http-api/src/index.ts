@@ -72,6 +72,7 @@ export {
   type RollbackSummary,
 } from './rollback.ts';
 export { undeleteOrderSchema, type UndeleteOrder, type UndeleteDone, type UndeleteLine } from './undelete.ts';
+export { clusterVerdictSchema, type ClusterVerdict } from './verdict.ts';
 
 // These types are defined by the actions, and are re-exported so that the console's pages can import them from this package.
 export {

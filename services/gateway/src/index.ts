@@ -15,6 +15,7 @@ export { type NatsReach } from './fleet/nats-command.ts';
 export { type NearbyClusters } from './fleet/nearby-clusters.ts';
 export { FleetLines } from './fleet/fleet-lines.ts';
 export { type FleetConnection } from './http/fleet-routes.ts';
+export { type ReadVerdict } from './http/verdict-routes.ts';
 export { gatewaySettings, type GatewaySettings } from './settings.ts';
 export { RemoteReads } from './remote-reads.ts';
 export type { KubeTarget } from './undo/kube-target.ts';

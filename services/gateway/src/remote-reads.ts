@@ -59,8 +59,11 @@ export class RemoteReads implements Reads {
   }
 
   async clusters(): Promise<Cluster[]> {
-    const { clusters } = await this.#options.lines.read();
-    const { place, nearby } = this.#options;
+    const { lines, place, nearby } = this.#options;
+    // A daemon stops responding when it becomes a standby. Its clusters stay listed, so that their pages can show the verdict.
+    const { clusters } = await lines
+      .read()
+      .catch((error: unknown) => (nearby && lines.last) ?? Promise.reject(error as Error));
     return clusters.map(({ cluster }) => ({
       name: cluster,
       source: 'fleet',

@@ -1,7 +1,7 @@
-import { failureOf, isNotServed, natsAccessFailure, readChangeAgeMs, readConnectionFile } from '@etcd-ops/bus';
+import { failureOf, isNotServed, natsAccessFailure, readConnectionFile } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { readDaemonRecord } from '@etcd-ops/daemon';
-import { CHANGING_MS, type AbsentServices } from '@etcd-ops/health';
+import { isChanging, type AbsentServices } from '@etcd-ops/health';
 
 interface AskedPlace {
   isFleet: boolean;
@@ -25,8 +25,7 @@ export async function findAbsentServices(
   if (connection !== undefined && connection.once !== true) {
     // A frozen daemon stays subscribed, so its requests time out. A daemon that starts or stops has no subscription, or no server yet.
     const isClosed = isNotServed(error) || access === 'unreachable' || error.facts['path'] !== undefined;
-    const isChanging = isClosed && (await readChangeAgeMs(stateDir)) < CHANGING_MS;
-    return { state: isChanging ? 'changing' : 'silent', pid: connection.daemonPid };
+    return { state: isClosed && (await isChanging(stateDir)) ? 'changing' : 'silent', pid: connection.daemonPid };
   }
   if (readDaemonRecord(ownStateDir)?.isLiveStandby === true) return { state: 'standby' };
   return { state: readDaemonRecord(stateDir)?.hasEnded === true ? 'exited' : 'none' };

@@ -1,4 +1,4 @@
-import { CHANGING_MS, newestProof, reportFromStatus } from '@etcd-ops/health';
+import { isChanging, isPartialAnswer, newestProof, reportFromStatus } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,
@@ -6,7 +6,6 @@ import {
   clusterKey,
   clusterSpecs,
   connectBus,
-  readChangeAgeMs,
   statusAnswerSchema,
   type Bus,
   type ClusterSpec,
@@ -23,7 +22,7 @@ export interface ServicesAnswer {
   specs: ClusterSpec[];
   /** The restorer services' reports on the stores, by cluster name. Undefined if no restorer responded. */
   lines?: Map<string, ClusterReport> | undefined;
-  /** True if this host's daemon runs only some of its services, because it is starting or stopping. Its report is then incomplete. */
+  /** True if this host's daemon runs only some of its services, because it is starting or stopping. */
   isChanging?: boolean;
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
@@ -55,9 +54,10 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    const isPartial = nats === undefined && Object.values(status.services ?? {}).includes(false);
-    const isChanging = isPartial && (await readChangeAgeMs(stateDir)) < CHANGING_MS;
-    return { status, specs, isChanging, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
+    const reports = status.clusters.map((one) => reportFromStatus(one, { pins: undefined, nowMs: Date.now() }));
+    const isPartial = isPartialAnswer(status.services, reports);
+    const changing = { isChanging: nats === undefined && isPartial && (await isChanging(stateDir)) };
+    return { status, specs, ...changing, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;

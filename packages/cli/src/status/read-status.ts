@@ -82,10 +82,13 @@ export interface StatusReading extends StatusContext {
   unanswered?: { error: EtcdOpsError; services: AbsentServices } | undefined;
 }
 
-/** Reads the status from all sources that this machine can reach. A source that fails is reported in the result. */
+/**
+ * Reads the status from all sources that this machine can reach. A source that fails is reported in the result. `acceptsUnused` is passed
+ * to `judgeAbsence`.
+ */
 export async function readStatus(
   options: StatusOptions,
-  { language, tell }: Pick<StatusContext, 'language' | 'tell'>,
+  { language, tell, acceptsUnused = false }: Pick<StatusContext, 'language' | 'tell'> & { acceptsUnused?: boolean },
 ): Promise<StatusReading> {
   const stateDir = options.stateDir ?? stateDirectory(options);
   const nats = natsAccess(requestOptions(options));
@@ -131,7 +134,7 @@ export async function readStatus(
   // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
   const isPast = options.storeAsOf !== undefined && found.readings.some(hasBackups);
   const leases = found.readings.map(({ lease }) => lease);
-  const absence = isPast ? undefined : judgeAbsence(absent, leases);
+  const absence = isPast ? undefined : judgeAbsence(absent, leases, { acceptsUnused });
   const clusters = await Promise.all([
     ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
     ...found.readings.flatMap((one, index) =>
@@ -259,7 +262,8 @@ async function reportedCluster(
   const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
   const facts = {
     recovery,
-    report: context.isEmpty || answer.isChanging === true ? undefined : reportOf(reported, answer, pins),
+    report: context.isEmpty ? undefined : reportOf(reported, answer, pins),
+    isChanging: answer.isChanging,
     members,
     backups,
     compared,

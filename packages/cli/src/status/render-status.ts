@@ -1,6 +1,7 @@
 import { databaseBytes } from '@etcd-ops/health/members';
 import {
   isWell,
+  judgeVerdict,
   unconfigured,
   liveHead,
   isProofUnknown,
@@ -9,6 +10,7 @@ import {
   restorableState,
   type DescribedProblem,
   type HealthFacts,
+  type Verdict,
 } from '@etcd-ops/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
 import type { Warning } from '@etcd-ops/core';
@@ -45,6 +47,13 @@ export interface RenderOptions {
 const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
 /** If there are at most this many clusters, each is shown separately, regardless of the terminal's size. */
 const FEW_CLUSTERS = 3;
+const VERDICT_TEXTS = {
+  well: 'allWell',
+  'backups-well': 'backupsWell',
+  'quota-unknown': 'quotaUnknown',
+  unchecked: 'unchecked',
+  'lacks-newest': 'lacksNewest',
+} as const;
 
 /**
  * Renders `etcd-ops status`: the verdict, the problems by urgency, and what can be restored. If the user has named a cluster, the others
@@ -61,12 +70,7 @@ export function renderStatus(
   const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
   if (only !== undefined) {
-    // An etcd outage and a full disk come first, because the other problems cannot be fixed until these are resolved.
-    const comesFirst = ({ id }: DescribedProblem): number =>
-      Number(['disk-full', 'etcd-unreachable', 'no-quorum'].includes(id));
-    const problems = bySeverity(
-      [...ofServices, ...only.status.problems].toSorted((a, b) => comesFirst(b) - comesFirst(a)),
-    );
+    const problems = problemsByUrgency([...ofServices, ...only.status.problems]);
     const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
     return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');
   }
@@ -106,7 +110,7 @@ function renderEach(clusters: readonly ShownCluster[], lacksServices: boolean, o
   );
   const fineLines = fine.map((cluster) => {
     const isUnreported = lacksServices && cluster.facts.report === undefined;
-    const verdict = isUnreported ? cluster.status.cluster : verdictOf(cluster, options);
+    const verdict = isUnreported ? cluster.status.cluster : describeVerdict(cluster, options);
     return STATUS_TEXTS[options.language].oneLine(verdict, summarize(cluster, options).restorable[1]);
   });
   return [
@@ -121,10 +125,11 @@ function joinParts(parts: readonly string[], gap = '\n\n'): string {
   return parts.filter((part) => part !== '').join(gap);
 }
 
-function bySeverity(problems: readonly DescribedProblem[]): DescribedProblem[] {
-  return problems.toSorted(
-    (left, right) => Number(right.severity === 'critical') - Number(left.severity === 'critical'),
-  );
+/** Sorts by severity. An etcd outage and a full disk come first, because the other problems cannot be fixed until these are resolved. */
+export function problemsByUrgency(problems: readonly DescribedProblem[]): DescribedProblem[] {
+  const rank = ({ id, severity }: DescribedProblem): number =>
+    2 * Number(severity === 'critical') + Number(['disk-full', 'etcd-unreachable', 'no-quorum'].includes(id));
+  return problems.toSorted((left, right) => rank(right) - rank(left));
 }
 
 function renderCluster(cluster: ShownCluster, problems: readonly DescribedProblem[], options: RenderOptions): string {
@@ -138,7 +143,7 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
   const head =
     problems.length === 0
-      ? verdictOf(cluster, options)
+      ? describeVerdict(cluster, options)
       : renderProblems(cluster.title ?? status.cluster, problems, options);
   const more = options.verbose
     ? [
@@ -154,23 +159,17 @@ function isUnseen({ status, facts }: ShownCluster): boolean {
   return status.repositoryError !== undefined && facts.report === undefined;
 }
 
-/**
- * Returns the verdict on a cluster without problems. It depends on two health checks (invariants), whose result may be unknown. `chain`
- * checks the stored backups, and `history` checks that they match the live cluster. The verdict is "all is well" only if the checks are
- * known to have passed.
- */
-function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderOptions): string {
+/** Returns the verdict on a cluster without problems. */
+export function verdictOf(cluster: ShownCluster, nowMs: number): Verdict {
+  const lacksNewest = missingOf(cluster)?.id === 'changesNotStored';
+  return judgeVerdict(cluster.facts, cluster.status.invariants, { nowMs, lacksNewest });
+}
+
+function describeVerdict(cluster: ShownCluster, { nowMs, language }: RenderOptions): string {
   const texts = STATUS_TEXTS[language];
-  const { cluster, invariants } = status;
-  const ahead = facts.report === undefined ? (facts.compared?.ahead ?? 0) : 0;
-  if (missingOf({ status, facts })?.id === 'changesNotStored') {
-    return ahead > 0 ? texts.unstored(cluster, ahead) : texts.lacksNewest(cluster);
-  }
-  if (isWell(invariants)) return texts.allWell(cluster);
-  if (invariants.chain !== 'yes') return texts.unchecked(cluster);
-  if (observedEtcd(facts, nowMs) === undefined) return texts.backupsWell(cluster);
-  if (invariants.history === 'yes') return texts.quotaUnknown(cluster);
-  return ahead > 0 ? texts.unstored(cluster, ahead) : texts.unchecked(cluster);
+  const verdict = verdictOf(cluster, nowMs);
+  if (verdict.id === 'behind') return texts.unstored(cluster.status.cluster, verdict.ahead);
+  return texts[VERDICT_TEXTS[verdict.id]](cluster.status.cluster);
 }
 
 /**

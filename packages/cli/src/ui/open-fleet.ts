@@ -73,7 +73,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     ? connectToDaemon(stateDir!, name)
     : connectBus({ ...named, name, ...prefix }));
   opened.defer(async () => await bus.close());
-  const lines = new FleetLines(bus);
+  const lines = new FleetLines(bus, stateDir);
   // The clusters are read once before the console starts, so that a fleet that does not respond is reported in the terminal.
   const { clusters } = await lines.read();
   refuseUnknownClusters(

@@ -24,6 +24,7 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { openFleet } from './open-fleet.ts';
 import { openKubeTarget } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
+import { verdictReader } from './read-verdict.ts';
 import { reachFleet } from './reach-fleet.ts';
 import { findSavedFlags } from './saved-flags.ts';
 import type { UiOptions } from './ui-flags.ts';
@@ -55,6 +56,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       live: new Map(live === undefined ? [] : [[name, live.cluster]]),
       kubeTarget,
       savedFlags: findSavedFlags(),
+      readVerdict: ('hasStatus' in served ? served.hasStatus : served.isDaemon) ? verdictReader(options) : undefined,
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
       accessFile: options.accessFile,
@@ -72,16 +74,16 @@ export async function runUi(options: UiOptions): Promise<void> {
 async function openLocal(
   options: UiOptions,
   context: Pick<Context, 'signal' | 'opened'>,
-): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined }> {
+): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined; hasStatus: boolean }> {
   const cache = momentCacheOf(options);
   const live = await openLive(options, {
     ...context,
     flags: connectionFlags('writer', options),
     place: connectionFlags('repository', options),
   });
-  const source = await openClusterSource(options, { ...context, cache, live });
+  const { source, hasStatus = false } = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
-  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live };
+  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live, hasStatus };
 }
 
 async function untilEnd({ signal, onEnter }: { signal: AbortSignal; onEnter: () => void }): Promise<void> {
@@ -98,15 +100,21 @@ interface Context {
   live: OpenedLive | undefined;
 }
 
-async function openClusterSource(options: UiOptions, context: Context): Promise<ClusterSource> {
-  if (namesFile(options)) return await openFileSource(options, context);
+interface OpenedSource {
+  source: ClusterSource;
+  /** Whether `status` can read the source, which it cannot for a file or the backups of another tool. */
+  hasStatus?: boolean;
+}
+
+async function openClusterSource(options: UiOptions, context: Context): Promise<OpenedSource> {
+  if (namesFile(options)) return { source: await openFileSource(options, context) };
   try {
     return await openRepositorySource(options, context);
   } catch (error) {
     const { live } = context;
     if (live === undefined || namesRepository(options) || !isMissing(error)) throw error;
     if (live.failure !== undefined) throw live.failure;
-    return new LiveSource(live.endpoints[0]!.replace(/^https?:\/\//, ''), live.endpoints);
+    return { source: new LiveSource(live.endpoints[0]!.replace(/^https?:\/\//, ''), live.endpoints) };
   }
 }
 
@@ -118,7 +126,7 @@ function isMissing(error: unknown): boolean {
   return isEtcdOpsError(error) && (error.code === 'NO_BACKUP' || error.code === 'STORE_NOT_FOUND');
 }
 
-async function openRepositorySource(options: UiOptions, { signal, opened }: Context): Promise<ClusterSource> {
+async function openRepositorySource(options: UiOptions, { signal, opened }: Context): Promise<OpenedSource> {
   const { clusterName: name } = options;
   // The store stays open while the console is served. The console shows progress in the browser, so none is printed in the terminal.
   const quiet = { ...options, progress: 'none' } as const;
@@ -130,7 +138,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const { store, inventory, identities, isTranslated } = repository;
   // Fail before the console starts if there are no backups, so that a misspelt cluster name is reported in the terminal.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
-  return new RepositorySource({
+  const source = new RepositorySource({
     snapshotWriter: snapshotDownloads,
     name,
     store,
@@ -141,6 +149,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     flags: connectionFlags('backups', options),
     storeFlags: connectionFlags('repository', options),
   });
+  return { source, hasStatus: !isTranslated };
 }
 
 async function openFileSource(options: UiOptions, { cache, signal, opened }: Context): Promise<ClusterSource> {

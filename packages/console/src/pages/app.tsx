@@ -184,10 +184,8 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
-        // In a fleet, the cluster's overview page already shows this error below its headline.
-        error !== null &&
-        !isLive &&
-        !(isFleet && page === 'timeline') && <Failure error={error} onRetry={() => void refetch()} />
+        // The overview page already shows this error below its headline.
+        error !== null && !isLive && page !== 'timeline' && <Failure error={error} onRetry={() => void refetch()} />
       )}
       {/* Pages that open a point in time show this error themselves. If the timeline request fails too, only its error is shown. */}
       {moment.error !== null &&

@@ -39,7 +39,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
       ? connectToDaemon(stateDir, name)
       : connectBus({ ...nats, name, connectTimeoutMs: START_MS })),
   );
-  const lines = new FleetLines(bus);
+  const lines = new FleetLines(bus, nats === undefined ? stateDir : undefined);
   const listed = await retry(async () => await lines.read(), { signal, deadlineMs: START_MS, delayMsMax: 500 }).catch(
     (error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)),
   );

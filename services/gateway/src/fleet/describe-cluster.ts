@@ -32,7 +32,7 @@ export function describeDetails(
   const etcd = report.capture?.etcd;
   return {
     asOf: new Date(atMs).toISOString(),
-    cluster: describeReport(report, atMs, wording),
+    cluster: describeReport(report, atMs, wording, fleet),
     ...describeServices(fleet, wording),
     ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),

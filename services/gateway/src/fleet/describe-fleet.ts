@@ -75,7 +75,7 @@ const CLUSTERS_IN_TURN = 100;
 export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const report of clusters) {
-    described.push(withDeletion(describeReport(report, atMs, wording), report));
+    described.push(withDeletion(describeReport(report, atMs, wording, fleet), report));
     if (described.length % CLUSTERS_IN_TURN === 0) await nextTurn();
   }
   return {
@@ -90,11 +90,11 @@ export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, 
  * version 0.4 and earlier.
  */
 export function describeServices(
-  { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
+  { services, degradedNodes, lastApply, isChanging }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
 ): Pick<Fleet, 'problems'> {
   const problems = [
-    ...(services === undefined ? [] : judgeServices(services)),
+    ...(services === undefined ? [] : judgeServices(services, { isChanging })),
     ...judgeApply(lastApply),
     ...judgeNodes(degradedNodes),
   ];
@@ -146,10 +146,11 @@ export function describeReport(
   report: ClusterReport,
   nowMs: number,
   { describe, language, flags }: Wording,
+  { isChanging = false }: Pick<FleetReports, 'isChanging'> = {},
 ): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = report;
   const proven = newestProof(report);
-  const { problems, invariants } = judgeCluster({ report }, { nowMs });
+  const { problems, invariants } = judgeCluster({ report, isChanging }, { nowMs });
   const { state, since, counts, failure } = clusterState(problems, report, nowMs);
   const restorableTo = restorableMs(report);
   const capturing = isCapturing(report, nowMs);

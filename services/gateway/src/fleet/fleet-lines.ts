@@ -1,4 +1,5 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
+import { isChanging, isPartialAnswer } from '@etcd-ops/health';
 
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
@@ -25,6 +26,8 @@ export interface FleetReports {
   services?: FleetAnswer['services'];
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
+  /** True if a daemon runs only some of its services, because it is starting or stopping. */
+  isChanging?: boolean;
 }
 
 interface Listing {
@@ -35,12 +38,20 @@ interface Listing {
 /** Fetches the status reports ("lines") of all clusters over NATS from the restorer service, and caches them briefly. */
 export class FleetLines {
   readonly #bus: Bus;
+  readonly #stateDir: string | undefined;
   #confirmedMs = -Infinity;
   #cached: Listing | undefined;
   #next: Promise<Listing> | undefined;
 
-  constructor(bus: Bus) {
+  /** @param stateDir The state directory, if the bus is a daemon's private NATS. */
+  constructor(bus: Bus, stateDir?: string) {
     this.#bus = bus;
+    this.#stateDir = stateDir;
+  }
+
+  /** The newest list that was read, however old it is. */
+  get last(): FleetReports | undefined {
+    return this.#cached?.answer;
   }
 
   /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer answers. */
@@ -76,7 +87,9 @@ export class FleetLines {
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);
+    const isPartial = isPartialAnswer(page.services, clusters);
     return {
+      ...(isPartial && this.#stateDir !== undefined && { isChanging: await isChanging(this.#stateDir) }),
       atMs,
       clusters,
       degradedNodes: page.degradedNodes,

@@ -32,6 +32,7 @@ const DECIDED: Readonly<Record<string, Right | 'nothing'>> = {
   'GET /searches/{id}': 'read',
   'POST /searches/{id}': 'read',
   'GET /clusters/{cluster}/state': 'see',
+  'GET /clusters/{cluster}/verdict': 'see',
   'GET /clusters/{cluster}/settings': 'see',
   'GET /clusters/{cluster}/timeline': 'see',
   'GET /clusters/{cluster}/activity': 'see',

@@ -29,6 +29,7 @@ import type { RouteRight } from './rights.ts';
 import { taskRoutes } from './task-routes.ts';
 import { rollbackRoutes } from './rollback-routes.ts';
 import { undeleteRoutes } from './undelete-routes.ts';
+import { verdictRoutes, type ReadVerdict } from './verdict-routes.ts';
 import { routes } from './routes.ts';
 import { servePages } from './serve-pages.ts';
 import { sessionRoutes } from './session-routes.ts';
@@ -48,6 +49,7 @@ export interface GatewayOptions {
   kubeTarget?: KubeTarget | undefined;
   /** The flags that the pages omit from suggested commands. The commands in API responses keep all their flags. */
   savedFlags?: SavedFlags | undefined;
+  readVerdict?: ReadVerdict | undefined;
   version: string;
   /** The directory of the built pages. Without it, only the API is served. */
   pages?: string | undefined;
@@ -124,9 +126,10 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     audit?.(line);
   });
   const rights = await guard(app, access);
-  app.addHook('preHandler', async ({ params }) => {
+  app.addHook('preHandler', async ({ params, routeOptions }) => {
     const { cluster } = (params ?? {}) as { cluster?: string };
-    if (cluster !== undefined) await fleet?.nearby?.prepare(cluster);
+    // The verdict must not wait for the settings of a daemon that has stopped.
+    if (cluster !== undefined && routeOptions.url?.endsWith('/verdict') !== true) await fleet?.nearby?.prepare(cluster);
   });
   await describeApi(app, version);
   await access.addRoutes(app);
@@ -140,6 +143,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     prefix: '/api/v1/clusters/:cluster/moments/:moment',
   });
   await app.register(rollbackRoutes(live, seal), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(verdictRoutes(options.readVerdict), { prefix: '/api/v1/clusters/:cluster' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure, progress: opened.use(new ProgressMemory(fleet.bus)) };
     await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });

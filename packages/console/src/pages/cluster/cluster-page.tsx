@@ -11,6 +11,7 @@ import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { readable } from '../keys/readable.ts';
 import { Failure } from '../parts/failure.tsx';
+import { Prose } from '../parts/prose.tsx';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { TimelineBrowser } from '../timeline/timeline-browser.tsx';
@@ -21,6 +22,7 @@ import { Mirrors } from './mirrors.tsx';
 import { BacklogNote, Evidence, Verdict } from './safety-summary.tsx';
 import { useSafetyTexts } from './safety-texts.ts';
 import { Settings } from './settings.tsx';
+import { StatusVerdict, useVerdict } from './status-verdict.tsx';
 import { Tasks } from './tasks.tsx';
 import { useClusterState } from './use-cluster-state.ts';
 import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
@@ -51,7 +53,10 @@ export function ClusterPage(props: {
     data === undefined || isOld ? undefined : withDoubts(data.cluster, { etcd: isEtcdInDoubt, chain: isUnread });
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
-  const problems = data === undefined ? [] : problemsOf(data, seen, timeline);
+  // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over.
+  const fallback = useVerdict(cluster, isOld).verdict;
+  const verdict = fallback?.verdict === 'unknown' ? undefined : fallback;
+  const problems: ClusterProblem[] = verdict?.problems ?? (data === undefined ? [] : problemsOf(data, seen, timeline));
   const leads = problems[0]?.severity === 'critical';
   const isAsking = !isOld && (!isAnswered || seen.isAsking);
   const unknown = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
@@ -67,23 +72,35 @@ export function ClusterPage(props: {
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
   return (
     <main className="page">
-      {data !== undefined && isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />}
-      {!leads && (
+      {data !== undefined && isOld && verdict === undefined && (
+        <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />
+      )}
+      {!leads && verdict !== undefined && (
+        <StatusVerdict verdict={verdict} isAsking={false} warnings={problems.length} />
+      )}
+      {!leads && verdict === undefined && (
         <Verdict
           safety={judgeSafety({ invariants: report?.invariants, problems: problems.length, isAsking })}
           warnings={problems.length}
           note={unknown.length === 0 ? undefined : texts.notChecked(unknown)}
         />
       )}
-      {data === undefined && error !== null && <Failure error={error} onRetry={refetch} />}
+      {data === undefined && error !== null && verdict === undefined && <Failure error={error} onRetry={refetch} />}
       <Problems cluster={cluster} problems={problems} leads={leads} buttonsOf={buttonsOf} lacksKey={lacksKey} />
-      {isAnswered && (isStoreDown || uploadProblems.length > 0) && <BacklogNote isCapturing={report?.isCapturing} />}
-      {isAnswered && stored.error !== null && !(isReported && isStoreDown) && (
+      {isAnswered && verdict === undefined && (isStoreDown || uploadProblems.length > 0) && (
+        <BacklogNote isCapturing={report?.isCapturing} />
+      )}
+      {verdict !== undefined && (
+        <p className="soft">
+          <Prose text={texts.daemonGone} />
+        </p>
+      )}
+      {isAnswered && stored.error !== null && verdict === undefined && !(isReported && isStoreDown) && (
         <Failure error={stored.error} onRetry={() => void stored.refetch()} />
       )}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isUnread && timeline.newest === undefined) && (
-        <Evidence cluster={cluster} timeline={timeline} report={report} seen={seen} />
+        <Evidence cluster={cluster} timeline={timeline} report={report} invariants={verdict?.invariants} seen={seen} />
       )}
       {isAnswered && timeline?.newest !== undefined && (
         <TimelineBrowser
@@ -94,10 +111,10 @@ export function ClusterPage(props: {
           isDown={data !== undefined && isDown(data.cluster)}
           alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
           hasMain={!leads}
-          isFailureShown={isUnread || isReported}
+          isFailureShown={isUnread || isReported || verdict !== undefined}
         />
       )}
-      {data !== undefined && (timeline !== undefined || isUnread) && (
+      {data !== undefined && verdict === undefined && (timeline !== undefined || isUnread) && (
         <div className="cluster-facts">
           <Health details={data} seen={seen} />
           <Invariants cluster={report} />

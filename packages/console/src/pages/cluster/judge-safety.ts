@@ -1,7 +1,7 @@
-import type { FleetCluster, Timeline, Urgency } from '@etcd-ops/http-api';
+import type { ClusterVerdict, FleetCluster, Timeline, Urgency } from '@etcd-ops/http-api';
 
 export type Level = Urgency | 'unknown';
-export type Safety = 'well' | 'warned' | 'at-risk' | 'unknown' | 'asking';
+export type Safety = Exclude<ClusterVerdict['verdict'], 'critical' | 'warning'> | 'warned' | 'at-risk' | 'asking';
 
 /** The inputs from which the headline of a cluster is chosen. */
 export interface SafetyFacts {
@@ -28,6 +28,15 @@ export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts
   if (isAsking) return 'asking';
   if (backupLevel(invariants) !== 'fine' || invariants['etcd'] !== 'yes') return 'unknown';
   return problems === 0 ? 'well' : 'warned';
+}
+
+/** Chooses the headline for the verdict of `etcd-ops status`. `warnings` includes those that the page has found itself. */
+export function safetyOf(answer: ClusterVerdict | undefined, warnings: number): Safety {
+  if (answer === undefined) return 'unknown';
+  const { verdict, invariants, writer } = answer;
+  if (verdict === 'critical' || Object.values(invariants).includes('no')) return 'at-risk';
+  if (verdict !== 'warning' && warnings === 0) return verdict;
+  return invariants['chain'] === 'yes' && writer !== undefined ? 'warned' : 'unknown';
 }
 
 export type TestResult = { outcome: 'passed' | 'failed'; at: string } | { outcome: 'open' | 'unreadable' | 'none' };

@@ -14,6 +14,11 @@ import type { SeenMembers } from './use-seen-members.ts';
 
 const VERDICT_LEVELS = {
   well: 'fine',
+  'backups-well': 'fine',
+  'quota-unknown': 'fine',
+  behind: 'look',
+  'lacks-newest': 'look',
+  unchecked: 'unknown',
   warned: 'look',
   'at-risk': 'bad',
   unknown: 'unknown',
@@ -63,9 +68,11 @@ export function Evidence(props: {
   timeline: Timeline;
   /** The report of the services. It is undefined if there is no current report. */
   report?: FleetCluster | undefined;
+  /** The results of the health checks, if they do not come from `report`. */
+  invariants?: FleetCluster['invariants'];
   seen?: SeenMembers;
 }): ReactNode {
-  const { cluster, timeline, report, seen } = props;
+  const { cluster, timeline, report, seen, invariants = report?.invariants } = props;
   const [texts, common] = [useSafetyTexts(), useTexts()];
   const nowMs = useClock();
   const reach = useReach(timeline, report?.restorableTo);
@@ -75,7 +82,7 @@ export function Evidence(props: {
     <dl className="evidence">
       <Tile
         subject={<a href={hrefOf({ page: 'backups', cluster })}>{common.backups}</a>}
-        level={timeline.newest === undefined ? 'look' : backupLevel(report?.invariants)}
+        level={timeline.newest === undefined ? 'look' : backupLevel(invariants)}
         {...reach}
       />
       <Tile

@@ -4,14 +4,21 @@ import { count } from '../base/texts-en.ts';
 const EN = {
   verdicts: (warnings: number) => ({
     well: 'All is well: etcd is running and backed up',
+    'backups-well': 'The backups are healthy, but the state of etcd is unknown',
+    'quota-unknown': 'The backups are healthy, but etcd does not report its quota',
+    behind: 'etcd is ahead of the backups',
+    'lacks-newest': 'The newest changes are missing from the backups',
+    unchecked: 'No problem is known, but the backups have not been fully checked yet',
     warned: `Backed up, with ${count(warnings, 'warning')}`,
     'at-risk': 'This cluster needs attention',
     unknown: 'It is not known whether this cluster is healthy and backed up',
     asking: 'Checking this cluster…',
   }),
   notChecked: (questions: readonly string[]) => `etcd-ops could not yet check ${questions.join(', or ')}.`,
-  onlyBackups:
-    'This console is not connected to an etcd-ops daemon, so it is not known whether backups are still running.',
+  onlyBackups: 'No daemon writes to these backups, so it is not known whether the cluster is backed up elsewhere.',
+  daemonGone:
+    'This console reads the backups through the daemon on this host, which is not active now. To browse the backups without that daemon, start `etcd-ops ui` again.',
+  writer: (host: string, ago: string) => `The active daemon is on ${host}, and last reported ${ago}.`,
   backlog: {
     safe: {
       title: 'New changes are safe on the backup host',
@@ -85,13 +92,21 @@ const EN = {
 const ZH: typeof EN = {
   verdicts: (warnings) => ({
     well: '一切正常：etcd 在运行，且已备份',
+    'backups-well': '备份正常，etcd 的状态未知',
+    'quota-unknown': '备份正常，etcd 未报告其配额',
+    behind: '备份落后于 etcd',
+    'lacks-newest': '备份缺少最新的变更',
+    unchecked: '未发现问题，但备份尚未得到完整检查',
     warned: `已备份，有 ${warnings} 条警告`,
     'at-risk': '此集群需要处理',
     unknown: '无法确定此集群是否安全',
     asking: '正在检查此集群…',
   }),
   notChecked: (questions) => `尚未能检查：${questions.join('、')}。`,
-  onlyBackups: '没有守护进程向此控制台报告，因此无法确定备份是否仍在进行。',
+  onlyBackups: '没有守护进程写入这些备份，因此无法确定该集群是否在别处备份。',
+  daemonGone:
+    '此控制台通过本机的守护进程读取备份，而它目前不是活动守护进程。要直接浏览备份，请重新启动 `etcd-ops ui`。',
+  writer: (host, ago) => `活动守护进程在 ${host} 上，最近一次报告在 ${ago}。`,
   backlog: {
     safe: {
       title: '新的变更已安全保存在备份主机上',

@@ -3,19 +3,19 @@ import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useClusters, useTimeline } from '../base/queries.ts';
-import { Evidence, Verdict } from '../cluster/safety-summary.tsx';
-import { useSafetyTexts } from '../cluster/safety-texts.ts';
+import { Evidence } from '../cluster/safety-summary.tsx';
+import { StatusVerdict, useVerdict, useWriterNote } from '../cluster/status-verdict.tsx';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
-import { Waiting } from '../parts/failure.tsx';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { criticalFirst } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
 import { TimelineBrowser } from './timeline-browser.tsx';
 import { useReach } from './use-reach.ts';
 
 /**
- * The start page for a repository or snapshot file that the console reads directly. No service monitors the cluster in this case, so the
- * console finds problems by polling the members itself. It learns of deletion alarms from the repository, where each alarm has left a
- * marker (a pin) that protects the revision before the deletion.
+ * The start page for a repository or snapshot file that the console reads directly, as on a standby or a workstation. For a repository, it
+ * shows the verdict and the problems of `etcd-ops status`. It adds the problems that the console finds by polling the members itself.
  */
 export function StoredTimelinePage(props: {
   place: ClusterPlace;
@@ -24,26 +24,37 @@ export function StoredTimelinePage(props: {
 }): ReactNode {
   const { place, timeline } = props;
   const { cluster } = place;
-  const [texts, common] = [useSafetyTexts(), useTexts()];
-  const { problems, outages } = usePresentMembers(cluster);
+  const common = useTexts();
+  const members = usePresentMembers(cluster);
   const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';
-  const isUnread = useTimeline(cluster).error !== null;
+  const present = useVerdict(cluster, isRepository);
+  const { verdict, isAsking } = present;
+  const writer = useWriterNote(verdict);
+  const stored = useTimeline(cluster);
+  const others = (verdict?.problems ?? []).filter(({ id }) => members.problems.every((own) => own.id !== id));
+  const problems = [...members.problems, ...others].toSorted(criticalFirst);
+  const isStoreReported = problems.some(({ id }) => id === 'store-unreadable');
   const leads = problems[0]?.severity === 'critical';
   return (
     <main className="page">
-      {!leads && isRepository && <Verdict safety="unknown" warnings={problems.length} note={texts.onlyBackups} />}
+      {!leads && isRepository && <StatusVerdict {...present} warnings={problems.length} />}
       {!leads && !isRepository && (timeline ? <FileHeadline timeline={timeline} /> : <h1>{common.firstPage}</h1>)}
       <Problems cluster={cluster} problems={problems} leads={leads} />
-      {timeline ? <AlarmStrip cluster={cluster} timeline={timeline} /> : <Waiting>{common.loading}</Waiting>}
-      {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} />}
+      {leads && writer !== undefined && <p className="soft">{writer}</p>}
+      {stored.error !== null && !isAsking && !isStoreReported && (
+        <Failure error={stored.error} onRetry={() => void stored.refetch()} />
+      )}
+      {timeline && <AlarmStrip cluster={cluster} timeline={timeline} />}
+      {!timeline && stored.error === null && <Waiting>{common.loading}</Waiting>}
+      {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} invariants={verdict?.invariants} />}
       {timeline?.newest !== undefined && (
         <TimelineBrowser
           {...props}
           timeline={timeline}
-          isDown={outages.length > 0}
+          isDown={members.outages.length > 0}
           alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
           hasMain={!leads}
-          isFailureShown={isUnread}
+          isFailureShown={stored.error !== null || isStoreReported}
         />
       )}
     </main>

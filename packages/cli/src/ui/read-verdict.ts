@@ -1,0 +1,75 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { monotonicMs } from '@etcd-ops/core';
+import type { ReadVerdict } from '@etcd-ops/gateway';
+import type { Language } from '@etcd-ops/texts';
+import type { SavedOptions } from '../options/saved-options.ts';
+import { readStatus, type StatusReading } from '../status/read-status.ts';
+import { problemsByUrgency, verdictOf } from '../status/render-status.ts';
+import type { StatusOptions } from '../status/status-flags.ts';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
+import type { CapturedBy } from '../store/request-flush.ts';
+import type { UiOptions } from './ui-flags.ts';
+
+/** How long all requests share one reading, because each reading lists the repository. */
+const FRESH_MS = 2_000;
+/** How long a request waits for a new reading, before it gets the previous one. An unreachable member delays a reading by seconds. */
+const WAIT_MS = 2_000;
+/** The age after which the previous reading is no longer served. */
+const USABLE_MS = 20_000;
+
+type VerdictOptions = UiOptions & SavedOptions & { capturedBy?: CapturedBy | undefined };
+
+interface Reading {
+  read: StatusReading;
+  asOf: string;
+  endedMs: number;
+}
+
+/**
+ * Returns the function with which the console gets the verdict of `status`. Each reading asks this host's daemon anew, so the verdict
+ * follows a failover. Returns undefined if the console shows a copy or a past state, which no daemon keeps up to date.
+ */
+export function verdictReader(options: VerdictOptions): ReadVerdict | undefined {
+  if ((options.destination ?? options.storeAsOf) !== undefined) return undefined;
+  const readers = { en: sharedReader(options, 'en'), zh: sharedReader(options, 'zh') };
+  return async (name, language) => {
+    const { read, asOf } = await readers[language]();
+    const cluster = read.clusters.find(({ status }) => status.cluster === name);
+    const lease = read.readings.find((one) => one.cluster === name)?.lease;
+    const problems = problemsByUrgency([...read.status.problems, ...(cluster?.status.problems ?? [])]);
+    const isBackedUp = cluster !== undefined && (cluster.facts.report !== undefined || lease?.state === 'held');
+    const writer = cluster?.status.repository?.writer;
+    return {
+      asOf,
+      verdict: problems[0]?.severity ?? (isBackedUp ? verdictOf(cluster, Date.now()).id : 'unknown'),
+      problems,
+      invariants: cluster?.status.invariants ?? {},
+      ...(writer && { writer: { host: writer.host, renewedAt: writer.renewedAt } }),
+    };
+  };
+}
+
+function sharedReader(options: VerdictOptions, language: Language): () => Promise<Reading> {
+  let last: Reading | undefined;
+  let next: Promise<Reading> | undefined;
+  const readAnew = async (): Promise<Reading> => {
+    const asOf = new Date().toISOString();
+    const read = await readStatus(statusOptions(options), { language, tell: () => undefined, acceptsUnused: true });
+    return (last = { read, asOf, endedMs: monotonicMs() });
+  };
+  return async () => {
+    const previous = last;
+    const ageMs = monotonicMs() - (previous?.endedMs ?? -Infinity);
+    if (previous !== undefined && ageMs < FRESH_MS) return previous;
+    next ??= readAnew().finally(() => (next = undefined));
+    return await (previous === undefined || ageMs > USABLE_MS ? next : Promise.race([next, delay(WAIT_MS, previous)]));
+  };
+}
+
+/** Returns the options that `status` would have. `ui` is given a state directory only while the daemon in it is active. */
+function statusOptions({ capturedBy, ...options }: VerdictOptions): StatusOptions & { progress: 'none' } {
+  const isOfCluster = (one: string | undefined): boolean =>
+    one !== undefined && specsOfStateDir(one).some(({ name }) => name === options.clusterName);
+  const stateDir = options.stateDir ?? [capturedBy?.stateDir, options.daemonStateDir].find(isOfCluster);
+  return { ...options, ...(stateDir !== undefined && { stateDir }), verbose: false, output: 'table', progress: 'none' };
+}

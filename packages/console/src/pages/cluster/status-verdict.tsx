@@ -1,0 +1,49 @@
+import type { ClusterVerdict } from '@etcd-ops/http-api';
+import { keepPreviousData } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { ask, clusterPath } from '../base/api.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { age } from '../base/times.ts';
+import { useClock } from '../base/use-clock.ts';
+import { usePresent } from '../base/use-present.ts';
+import { safetyOf } from './judge-safety.ts';
+import { Verdict } from './safety-summary.tsx';
+import { useSafetyTexts } from './safety-texts.ts';
+
+const REFRESH_MS = 5_000;
+
+export interface PresentVerdict {
+  /** It is undefined while there is no current response. */
+  verdict: ClusterVerdict | undefined;
+  /** Whether the first response is still pending. */
+  isAsking: boolean;
+}
+
+/** Polls what `etcd-ops status` says about a cluster on the console's machine. */
+export function useVerdict(cluster: string, enabled: boolean): PresentVerdict {
+  const { language } = usePreferences();
+  const { data, isOld } = usePresent({
+    queryKey: ['verdict', cluster, language],
+    queryFn: async () => await ask<ClusterVerdict>(clusterPath(cluster, 'verdict')),
+    refetchInterval: REFRESH_MS,
+    enabled,
+    placeholderData: keepPreviousData,
+  });
+  return { verdict: enabled && !isOld ? data : undefined, isAsking: enabled && !isOld && data === undefined };
+}
+
+/** The headline of `etcd-ops status` for a cluster without a critical problem. */
+export function StatusVerdict({ verdict, isAsking, warnings }: PresentVerdict & { warnings: number }): ReactNode {
+  const texts = useSafetyTexts();
+  const writer = useWriterNote(verdict);
+  const note = verdict?.verdict === 'unknown' ? texts.onlyBackups : writer;
+  return <Verdict safety={isAsking ? 'asking' : safetyOf(verdict, warnings)} warnings={warnings} note={note} />;
+}
+
+/** Returns the sentence that names the host of the active daemon. */
+export function useWriterNote(verdict: ClusterVerdict | undefined): string | undefined {
+  const [texts, common] = [useSafetyTexts(), useTexts()];
+  const nowMs = useClock();
+  const { writer } = verdict ?? {};
+  return writer && texts.writer(writer.host, common.ago(age(nowMs - Date.parse(writer.renewedAt), common)));
+}
