@@ -62,7 +62,7 @@ test.each(MATRIX)('the problems beside %o', (services, expected) => {
 });
 
 test.each([
-  ['45 s have passed', leaseOf([writer(45, STOPPED)], [standby('cp2')])],
+  ['a minute has passed', leaseOf([writer(60, STOPPED)], [standby('cp2')])],
   ['the standby has expired', leaseOf([writer(10, STOPPED)], [standby('cp2', { ageS: 601 })])],
   ['the standby cannot capture', leaseOf([writer(10, STOPPED)], [standby('cp2', { canCapture: false })])],
   ['the cluster was removed', leaseOf([writer(10, { ...STOPPED, isRemoved: true })], [standby('cp2')])],

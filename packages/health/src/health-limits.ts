@@ -11,7 +11,7 @@ export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
  */
 export const UNSTORED_MS = 3 * MINUTE_MS;
 /** How long a standby may take to become active after a clean stop. It needs two polls, which are at most 10 s apart, and its start. */
-export const HANDOVER_MS = 45_000;
+export const HANDOVER_MS = MINUTE_MS;
 /** How long a daemon's services may take to start or to stop. A stop is limited to 50 s. */
 export const CHANGING_MS = MINUTE_MS;
 /** NATS is assumed to accept writes as long as the captured changes lag behind etcd by less than this. */

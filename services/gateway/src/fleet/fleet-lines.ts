@@ -1,4 +1,5 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { isChanging, isPartialAnswer } from '@etcd-ops/health';
 
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
@@ -59,6 +60,8 @@ export class FleetLines {
     const ageMs = this.#cached === undefined ? Infinity : performance.now() - this.#cached.readMs;
     const sizeMs = Math.min((this.#cached?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
     if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#cached!.answer;
+    // A request would wait for its timeout, because a daemon's NATS server stops with the daemon.
+    if (this.#stateDir !== undefined && !this.#bus.connected) throw notActive(this.#stateDir);
     this.#next ??= this.#readNext();
     if (ageMs > USABLE_MS) return (await this.#next).answer;
     // A failed refresh is ignored while the cached listing is still usable.
@@ -97,4 +100,14 @@ export class FleetLines {
       ...(page.services && { services: page.services }),
     };
   }
+}
+
+function notActive(stateDir: string): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: `No daemon is active in ${stateDir}`, zh: `${stateDir} 中没有活动守护进程` },
+    remedy: {
+      en: 'The console reconnects when that daemon is active again. To browse the backups without it, start `etcd-ops ui` again.',
+      zh: '该守护进程再次成为活动守护进程后，控制台会自动重连。要直接浏览备份，请重新启动 `etcd-ops ui`。',
+    },
+  });
 }
