@@ -6,7 +6,10 @@ import { describeFailure } from '@etcd-ops/texts/failures';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 
-interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget' | 'savedFlags' | 'readVerdict'> {
+interface ServedConsole extends Pick<
+  GatewayOptions,
+  'reads' | 'fleet' | 'live' | 'kubeTarget' | 'savedFlags' | 'readVerdict'
+> {
   /** Whether the console shows a daemon on this machine instead of a fleet. */
   isDaemon: boolean;
   port: number;

@@ -3,9 +3,11 @@ import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { sharedSettings } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
+  monotonicMs,
   pollUntil,
   readStandbys,
   renewStandby,
+  responseTimeout,
   retireStandby,
   type ObjectStore,
   type StandbyRecord,
@@ -22,10 +24,12 @@ import { findDiskLack } from './find-lack.ts';
  * time for a reboot.
  */
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
+const LAST_WRITE_MS = 2_000;
 
 /**
  * Renews this host's standby record in the repository until the signal is aborted. The record is deliberately left behind at shutdown, so
- * that a stopped standby is reported as missing, just like a crashed one.
+ * that a stopped standby is reported as missing, just like a crashed one. It then says that this host cannot capture, so that a stop of all
+ * daemons is not taken for a handover.
  */
 export async function announceStandby(
   cluster: ClusterSpec,
@@ -38,6 +42,7 @@ export async function announceStandby(
   const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
   let ofDisk: Lack | undefined;
   let isMemberAway = false;
+  let written: { record: StandbyRecord; atMs: number } | undefined;
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
     seen = writers.headAtRisk() ?? seen;
@@ -58,7 +63,9 @@ export async function announceStandby(
       isInReserve: ofDisk !== undefined,
       ...(seen && { seen }),
     };
-    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...news }, signal);
+    const record = { version: 1, kind: 'standby', ...facts, ...news } as const;
+    await renewStandby(store, cluster.name, record, signal);
+    written = { record, atMs: monotonicMs() };
     return true;
   };
   while (!signal.aborted) {
@@ -70,6 +77,14 @@ export async function announceStandby(
       () => undefined,
     );
   }
+  const markStopped = async ({ record, atMs }: NonNullable<typeof written>): Promise<void> => {
+    // The record expires at the same time as without this write.
+    const ttlMs = Math.round(record.ttlMs - (monotonicMs() - atMs));
+    if (ttlMs <= 0 || (await fenceFiles.readFencing()) !== undefined) return;
+    const stopped = { ...record, ttlMs, canCapture: false };
+    await renewStandby(await writers.openStore(), cluster.name, stopped, responseTimeout(LAST_WRITE_MS));
+  };
+  if (written !== undefined) await markStopped(written).catch(() => undefined);
 }
 
 /**

@@ -29,7 +29,7 @@ const standbySchema = lazily(() =>
      * responding.
      */
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
-    /** True if the daemon's member responds and its disk has enough free space. Versions up to 0.8 do not write this field. */
+    /** True if the daemon runs, its member responds and its disk has enough free space. Versions up to 0.8 do not write this field. */
     canCapture: z.boolean().exactOptional(),
     /** True if the free space on the daemon's disk has fallen below the reserved amount. */
     isInReserve: z.boolean().exactOptional(),
