@@ -16,10 +16,31 @@ describe('the search for the keys of Kubernetes', skipFor(missingHostPrograms())
     const shell = folderHost(scratch.path);
     if (db !== undefined) shell.write('data/member/snap/db', db);
     if (status !== undefined) shell.write('bin/timeout', `#!/bin/sh\nexit ${status}\n`);
-    const host = { shell, dataDir: scratch.file('data'), facts: { services: [] } } as unknown as MemberHost;
+    const host = {
+      shell,
+      dataDir: scratch.file('data'),
+      peerUrls: [],
+      facts: { services: [] },
+    } as unknown as MemberHost;
     expect(await inspectKubernetes([host], [], signal)).toEqual({
       isKubernetes: found !== undefined,
       otherApiServers: found,
     });
+  });
+
+  test('does not take a rebuilt host without an API server for another host', async ({ signal }) => {
+    await using scratch = tempDir();
+    const shell = folderHost(scratch.path);
+    const leases = ['192.0.2.1', '192.0.2.2', '192.0.2.7'].map((address) => `/registry/masterleases/${address}\u0010`);
+    shell.write('data/member/snap/db', leases.join(''));
+    shell.write('bin/ip', '#!/bin/sh\necho "2: eth0 inet 192.0.2.1/24"\n');
+    const host = {
+      shell,
+      dataDir: scratch.file('data'),
+      peerUrls: ['https://192.0.2.2:2380'],
+      facts: { services: [] },
+    };
+    const { otherApiServers } = await inspectKubernetes([host as unknown as MemberHost], [], signal);
+    expect(otherApiServers).toEqual(['192.0.2.7']);
   });
 });

@@ -45,11 +45,12 @@ export async function inspectKubernetes(
   const keys = (await runScript(shell, FIND_KEYS, { values: { data }, signal })).split('\n').filter(Boolean);
   const controlPlane = hosts.filter((host) => apiServersOf(host).length > 0);
   if (keys.length === 0) return { isKubernetes: controlPlane.length > 0, otherApiServers: undefined };
-  const interfaces = await onEach(controlPlane, (host) => runScript(host.shell, LIST_ADDRESSES, { signal }));
+  // The key of an API server outlives it, so a host's address counts even if that host runs none at present.
+  const interfaces = await onEach(hosts, (host) => runScript(host.shell, LIST_ADDRESSES, { signal }));
   const known = new Set([
     ...interfaces.flatMap((text) => text.split(/[\s/]+/)),
     ...controlPlane.flatMap(apiServersOf).map(({ words }) => flagsOfWords(words).get('advertise-address')),
-    ...absent.flatMap(({ peerUrls }) => peerUrls.map(hostOfUrl)),
+    ...[...hosts, ...absent].flatMap(({ peerUrls }) => peerUrls.map(hostOfUrl)),
   ]);
   const others = keys
     .map((key) => key.split('/').at(-1)!)
