@@ -46,7 +46,11 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
   const equivalents = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1];
   const meant = equivalents?.filter((flag) => known.includes(flag.split(' ')[0]!));
   // Normalise the spelling first, because users of other tools may type one dash, camel case or underscores.
-  const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
+  const word = kebab(spelling.replace(/^-+/, ''));
+  const isAction = command.argument?.choices?.includes(word) === true && !known.includes(`--${word}`);
+  const nearest = isAction
+    ? `\`etcd-ops ${command.name} ${word}\``
+    : meant?.join(' / ') || nearestName(`--${word}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
   const suggestion = command.flagHint?.(spelling) ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest));
   return {
