@@ -56,7 +56,7 @@ set -- remove
 
 %postun
 [ "$1" -eq 0 ] || exit 0
-set -- remove
+set -- erase
 %include %{_topdir}/postrm
 
 %files

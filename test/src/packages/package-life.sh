@@ -120,7 +120,8 @@ echo "booted as advised: $(grep -o 'until the first write' /tmp/boot.log)"
 
 echo key >/etc/etcd-ops/identity.txt
 before=$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)
-dpkg --purge etcd-ops >&2
+dpkg --purge etcd-ops >&2 2>/tmp/purge.log
+echo "purge names: $(grep -o '/[a-z/]*etcd-ops stays\?' /tmp/purge.log | tr '\n' ' ')"
 [ "$before" = "$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)" ] && echo 'purged: backups are as before'
 # shellcheck disable=SC2012 # names of our own
 echo "left: $(ls -d /usr/bin/etcd-ops /usr/lib/etcd-ops /usr/libexec/etcd-ops /var/cache/etcd-ops /etc/etcd-ops/* 2>/dev/null | tr '\n' ' ')"
