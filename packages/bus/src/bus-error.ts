@@ -1,5 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ErrorCode, NatsError } from 'nats';
+import { adviseHigherLimit } from './storage-limit.ts';
 
 /** JetStream error codes that need different handling. Source: nats-server server/errors.json. */
 export const API_ERROR = {
@@ -83,6 +84,13 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
         en: 'Free up space on the disk of the NATS server, and then restart nats-server. A daemon restarts its own nats-server automatically.',
         zh: '请释放该磁盘的空间，然后重启 nats-server。守护进程会自动重启它自带的 nats-server。',
       },
+      cause: error,
+    });
+  }
+  if (code === API_ERROR.insufficientStorage) {
+    return new EtcdOpsError('BUS_FAILED', {
+      message: { en: `${what}: NATS has reached its storage limit`, zh: 'NATS 已达到其存储上限' },
+      remedy: adviseHigherLimit(),
       cause: error,
     });
   }

@@ -85,7 +85,8 @@ export {
 } from './topology.ts';
 export { observeStreams, type ObservedStream } from './observe-streams.ts';
 export { BUS_READS, retryRead } from './retry-read.ts';
-export { checkStandalone, isLackOfRoom, measureRoom, REPLICAS_MAX } from './stream-room.ts';
+export { adviseHigherLimit } from './storage-limit.ts';
+export { checkOverReserved, checkStandalone, isLackOfRoom, measureRoom, REPLICAS_MAX } from './stream-room.ts';
 
 export { type Expectation } from './events/accept-event.ts';
 export { EventAssembler, type EventRead } from './events/event-assembler.ts';

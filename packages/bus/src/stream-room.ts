@@ -37,6 +37,15 @@ export async function checkStandalone(bus: Bus): Promise<boolean> {
 }
 
 /**
+ * Checks whether the streams have reserved more than the storage limit, as after a restart with less free disk space. NATS then refuses to
+ * create or update any stream, even to shrink it (`checkBytesLimits` in server/jetstream.go). A NATS cluster reveals this state only when
+ * it refuses an update. Older servers such as 2.10 never reach it, because they load only the streams that fit.
+ */
+export async function checkOverReserved(bus: Bus): Promise<boolean> {
+  return isLackOfRoom(await requestRefusal(bus, { ...INVALID, max_bytes: 0 }));
+}
+
+/**
  * Returns how much JetStream storage is still unreserved, up to `wantedBytes`. The amount is found by a binary search, to within 1 MiB, and
  * nothing is reserved. Returns undefined if the amount is unknown. For example, it is unknown in a NATS cluster with more nodes than
  * replicas, because NATS then chooses the nodes for each stream.

@@ -22,6 +22,8 @@ export interface TestNats extends AsyncDisposable {
   kill(): Promise<void>;
   /** Restarts the server with the same port and store. Resolves when the server responds. */
   start(): Promise<void>;
+  /** Restarts the server with another storage limit (`max_file_store`). */
+  restartWithLimit(storeBytesMax: number): Promise<void>;
   /** Sends SIGSTOP, so that the process exists but does not respond. Resolves when the process is paused. */
   pause(): Promise<void>;
   resume(): void;
@@ -41,7 +43,7 @@ export class NatsProcess implements TestNats {
   readonly storeDir: string;
   readonly #binary: string;
   readonly #dir: TempDir;
-  readonly #config: string;
+  #config: string;
   readonly #access: NatsAccess | undefined;
   readonly #flags: readonly string[];
   #process: GuardedProcess | undefined;
@@ -125,6 +127,12 @@ export class NatsProcess implements TestNats {
 
   async stop(): Promise<void> {
     await this.#process?.stop();
+  }
+
+  async restartWithLimit(storeBytesMax: number): Promise<void> {
+    await this.stop();
+    this.#config = this.#config.replace(/(?<=max_file_store: )\d+/, String(storeBytesMax));
+    await this.start();
   }
 
   async kill(): Promise<void> {

@@ -67,6 +67,40 @@ test.for(oldestAndNewestNats())(
   },
 );
 
+test('after a restart with a limit below its reservations, only a higher limit is advised, and that limit is enough', async (context) => {
+  // Older servers such as 2.10 load only the streams that fit, so they never exceed their limit.
+  await using nats = await natsOrSkip(context, '2.15');
+  const sized = (names: string[], eventBytesMax = '1GiB') => fleetOf(names, { eventBytesMax });
+  await apply(nats.url, sized(['a', 'b', 'c', 'gone']));
+  await using bus = await connectBus({ url: nats.url, name: 'test' });
+  const restart = async (limitBytes: number): Promise<void> => {
+    await nats.restartWithLimit(limitBytes);
+    await eventually(() => streamsOf(bus));
+  };
+  await bus.js.publish(eventsSubject('gone'), Buffer.from('not uploaded'));
+  await restart(2 ** 31);
+  const advisedLimit = async (refused: Promise<unknown>): Promise<number> => {
+    const { message, remedy } = (await refused.catch((error: unknown) => error)) as EtcdOpsError;
+    expect(message + remedy).not.toMatch(/eventBytesMax|10047/);
+    return Number(/max_file_store: (\d+)GiB/.exec(remedy)![1]) * 2 ** 30;
+  };
+  await advisedLimit(apply(nats.url, sized(['a', 'b', 'c'], '64MiB'), { plan: true }));
+  await advisedLimit(apply(nats.url, sized(['a', 'b', 'c'], '64MiB')));
+  expect((await apply(nats.url, sized(['a', 'b', 'c']), { prune: true })).removed).toEqual(['gone']);
+  await advisedLimit(apply(nats.url, sized(['a', 'b', 'c'], '64MiB')));
+  const { clusters } = sized(['new']);
+  await restart(await advisedLimit(registerClusters(bus, clusters)));
+  expect(await registerClusters(bus, clusters)).toHaveLength(1);
+});
+
+test('a NATS that is exactly full still lets its streams shrink', async (context) => {
+  await using nats = await natsOrSkip(context, '2.10');
+  await apply(nats.url, fleetOf(['a']));
+  await using bus = await connectBus({ url: nats.url, name: 'test' });
+  await nats.restartWithLimit([...(await streamsOf(bus)).values()].reduce((sum, one) => sum + one.bytesMax, 0));
+  expect((await apply(nats.url, fleetOf(['a', 'b'], { eventBytesMax: '64MiB' }))).added).toEqual(['b']);
+});
+
 test('no writer shrinks a stream below the changes that wait in it', async (context) => {
   await using nats = await natsOrSkip(context, '2.10');
   await using bus = await connectBus({ url: nats.url, name: 'test' });

@@ -4,7 +4,7 @@ import { explainPlan } from './explain-plan.ts';
 import type { SpecChange } from './field-consequences.ts';
 import type { ObservedFleet } from './observe-fleet.ts';
 import { planFleet } from './plan-fleet.ts';
-import { requireNoLoss } from './refusals.ts';
+import { requireNatsRoom, requireNoLoss } from './refusals.ts';
 
 const MIB = 2 ** 20;
 const folder = (bucket: string) => ({ provider: 'Local', bucket });
@@ -109,4 +109,14 @@ test('a lack of room shrinks no stream below what it holds', () => {
   const planWith = (bytes: number) => planFleet(running(specOf({ eventBytesMax: 512 * MIB }), bytes), desired, 0);
   expect(planWith(240 * MIB).streams).toMatchObject([{ after: { bytesMax: 240 * MIB } }]);
   expect(planWith(240 * MIB + 1)).toHaveProperty('shortage');
+});
+
+test.for([
+  { room: 0, advice: /^To raise the storage limit of NATS, set `max_file_store: 3GiB`/ },
+  { room: 2, advice: /^Set `eventBytesMax: 513MiB` or less for all 2 clusters/ },
+])('with $room MiB of free storage, only a remedy that is certain to work is advised', ({ room, advice }) => {
+  const desired = { clusters: [specOf(), specOf({ name: 'new' })], isPruned: () => false };
+  expect(() => requireNatsRoom(planFleet(running(specOf()), desired, room * MIB))).toThrow(
+    expect.objectContaining({ remedy: expect.stringMatching(advice) }),
+  );
 });

@@ -19,6 +19,9 @@ const MIB = 1024 * 1024;
  */
 const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
 
+/** The free storage of a NATS whose streams have reserved more than its limit. No change of a stream fits, not even a smaller size. */
+export const OVER_RESERVED = -Infinity;
+
 export interface ClusterStep {
   name: string;
   /** What `apply` does with the cluster. `keep` is for a registered cluster that is missing from the file, but is not pruned. */
@@ -48,10 +51,10 @@ export interface FleetPlan {
   /** The streams that keep their size, because they contain more data than the desired size allows. */
   overfull: { cluster: string; bytes: number }[];
   /**
-   * Set if the plan needs more JetStream storage than the available `roomBytes`. The plan would fit if each cluster had an `eventBytesMax`
-   * of `fittingBytes`.
+   * Set if the plan needs more JetStream storage than the available `roomBytes`. The plan would fit if NATS had the storage limit
+   * `limitBytes`, or if each cluster had an `eventBytesMax` of `fittingBytes`. That size is 0 if no size is certain to fit.
    */
-  shortage?: { roomBytes: number; fittingBytes: number };
+  shortage?: { roomBytes: number; limitBytes: number; fittingBytes: number };
 }
 
 /**
@@ -67,7 +70,19 @@ export function planFleet(observed: ObservedFleet, desired: DesiredFleet, roomBy
   }
   const ofClusters = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
   const share = (ofClusters - (plan.neededBytes - roomBytes)) / Math.max(1, desired.clusters.length);
-  return { ...plan, shortage: { roomBytes, fittingBytes: Math.max(0, Math.floor(share / MIB) * MIB) } };
+  // Without any free storage, NATS may be above its limit by an unknown amount.
+  const fittingBytes = roomBytes > 0 ? Math.max(0, Math.floor(share / MIB) * MIB) : 0;
+  return { ...plan, shortage: { roomBytes, limitBytes: peakReservation(plan), fittingBytes } };
+}
+
+/** Returns an upper bound of the storage that the fleet reserves while a plan is applied, including streams that were not observed. */
+function peakReservation({ observed: { streams, clusters }, streams: steps }: FleetPlan): number {
+  return [
+    ...[...streams.core.values(), ...(streams.ops?.values() ?? [])].map(({ bytesMax }) => bytesMax),
+    ...(streams.ops === undefined ? fixedStreams('ops', { hasConsole: true }).values() : []),
+    ...clusters.map(({ name, spec }) => (streams.core.has(eventsStream(name)) ? 0 : (spec?.eventBytesMax ?? 0))),
+    ...steps.map(growthOf),
+  ].reduce((sum, bytes) => sum + Math.max(0, bytes), 0);
 }
 
 export function isWrite({ action }: ClusterStep): boolean {

@@ -1,6 +1,7 @@
+import { adviseHigherLimit } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import type { FleetPlan } from './plan-fleet.ts';
+import { OVER_RESERVED, type FleetPlan } from './plan-fleet.ts';
 
 const MIB = 1024 * 1024;
 
@@ -13,29 +14,35 @@ export class NatsCapacityError extends EtcdOpsError {
 
 /**
  * Rejects a plan whose streams need more storage than JetStream can reserve.
- * @throws NatsCapacityError, whose remedy suggests a size that fits.
+ * @throws NatsCapacityError, whose remedy suggests only sizes that fit.
  */
 export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
-  const [needed, room] = [formatBytes(neededBytes), formatBytes(shortage.roomBytes)];
+  const { roomBytes, limitBytes, fittingBytes } = shortage;
+  const raise = adviseHigherLimit(limitBytes);
+  if (roomBytes === OVER_RESERVED) {
+    throw new NatsCapacityError(
+      {
+        en: 'The streams in NATS have reserved more than its storage limit, so NATS refuses to create or resize any stream',
+        zh: 'NATS 中各个流预留的空间已超过其存储上限，因此 NATS 拒绝创建任何流或调整其大小',
+      },
+      raise,
+    );
+  }
+  const [needed, room] = [formatBytes(neededBytes), formatBytes(roomBytes)];
   const count = clusters.filter(({ after }) => after !== undefined).length;
-  const value = `\`eventBytesMax: ${shortage.fittingBytes / MIB}MiB\``;
-  const lower =
-    shortage.fittingBytes === 0
-      ? { en: 'Lower eventBytesMax of the registered clusters', zh: '请调低已登记集群的 eventBytesMax' }
-      : {
-          en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`}`,
-          zh: `请为这 ${count} 个集群设置 ${value} 或更小的值`,
-        };
+  const value = `\`eventBytesMax: ${fittingBytes / MIB}MiB\``;
   throw new NatsCapacityError(
     {
       en: `NATS needs to reserve ${needed} more storage, but only ${room} is available`,
       zh: `NATS 还需预留 ${needed}，但只剩 ${room}`,
     },
-    {
-      en: `${lower.en}, or increase max_file_store of NATS (\`nats-config --max-file-store\`).`,
-      zh: `${lower.zh}，或调高 NATS 的 max_file_store（\`nats-config --max-file-store\`）。`,
-    },
+    fittingBytes === 0
+      ? raise
+      : {
+          en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`}, or give NATS more storage. ${raise.en}`,
+          zh: `请为这 ${count} 个集群设置 ${value} 或更小的值，或为 NATS 增加存储空间。${raise.zh}`,
+        },
   );
 }
 

@@ -1,5 +1,6 @@
 import {
   awaitReplicas,
+  checkOverReserved,
   checkStandalone,
   clusterKey,
   clusterOfStream,
@@ -14,7 +15,7 @@ import {
   type Bus,
 } from '@etcd-ops/bus';
 import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
-import { growthOf, orphanedBytes, planFleet, type FleetPlan, type StreamStep } from './plan-fleet.ts';
+import { growthOf, orphanedBytes, OVER_RESERVED, planFleet, type FleetPlan, type StreamStep } from './plan-fleet.ts';
 import { impossibleReplicas } from './refusals.ts';
 
 const MEASUREMENTS_MAX = 10;
@@ -31,6 +32,10 @@ export async function planWithinRoom(
   const { replicas = 1 } = desired;
   const replicasMax = replicas > 1 && (await checkStandalone(accounts.core)) ? 1 : REPLICAS_MAX;
   if (replicas < 1 || replicas > replicasMax) throw impossibleReplicas(replicas, replicasMax);
+  // Releasing the streams of removed clusters may bring NATS back below its limit, so such a plan is tried.
+  if (plan.streams.length > 0 && orphanedBytes(plan.observed) === 0 && (await checkOverReserved(accounts.core))) {
+    return planFleet(plan.observed, desired, OVER_RESERVED);
+  }
   for (let count = 1; plan.neededBytes > 0; count++) {
     const roomBytes = await measureRoom(accounts.core, plan.neededBytes, plan.replicas);
     if (roomBytes === undefined) return { ...plan, isRoomUnknown: true };
@@ -72,6 +77,7 @@ export async function reserveStreams(
         // streams that were not rolled back.
         throw error;
       }
+      if (isLackOfRoom(error) && growthOf(step) < 0) return { roomBytes: OVER_RESERVED };
       if (!isFull) throw error;
       return {
         roomBytes: Math.max(0, done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed)),
