@@ -113,7 +113,7 @@ services:
       - user-restorer:/users/restorer:ro
       - user-restorer-ops:/users/restorer-ops:ro
 
-  # This job rejects an unfinished set-up, and makes the files that you have added readable for the services.
+  # This job rejects an unfinished set-up, and makes the mounted files readable for the containers.
   prepare:
     <<: *as-root
     entrypoint: [sh, /app/compose/prepare.sh]
@@ -121,13 +121,28 @@ services:
       <<: *notifications
       CONSOLE_WRITES: &console-writes ${ETCD_OPS_CONSOLE_WRITES:-no}
       NATS_TLS: ${FLEET_NATS_TLS:-}
-    volumes: ['${ETCD_OPS_FLEET_DIR:-./fleet}:/fleet']
+    volumes:
+      - ${ETCD_OPS_DEPLOY_DIR:-.}:/project
+      - ${ETCD_OPS_FLEET_DIR:-./fleet}:/fleet
+      - ${ETCD_OPS_DEPLOY_DIR:-.}/keys:/keys
 
   # This job writes the NATS permissions and credentials. Existing credentials are kept.
   nats-config:
     <<: *etcd-ops
+    # The storage limit of NATS is 75 % of the volume's total size. By default, NATS takes 75 % of the space that is free at each start
+    # (nats-server, server/disk_avail.go), which can be less than its streams have already reserved. Some FUSE volumes
+    # report no size.
+    entrypoint:
+      - sh
+      - -c
+      - |
+        total=$$(($$(stat -f -c '%b * %S' /data)))
+        [ "$$total" = 0 ] || export ETCD_OPS_MAX_FILE_STORE="$${ETCD_OPS_MAX_FILE_STORE:-$$((total / 4 * 3))}"
+        exec etcd-ops "$$@"
+      - etcd-ops
     command: [nats-config, --dir, /nats, --users-dir, /users, --auth, nkey]
     environment:
+      ETCD_OPS_MAX_FILE_STORE: &max-file-store ${ETCD_OPS_MAX_FILE_STORE:-}
       ETCD_OPS_TLS_CA: *nats-ca
       ETCD_OPS_TLS_CERT: ${FLEET_NATS_TLS:+/tls/nats.crt}
       ETCD_OPS_TLS_KEY: ${FLEET_NATS_TLS:+/tls/nats.key}
@@ -158,8 +173,8 @@ services:
     user: '1000:1000'
     restart: unless-stopped
     depends_on: { nats-config: { condition: service_completed_successfully } }
-    # When a label changes, `up` recreates the container, which then loads the new permissions and TLS settings.
-    labels: { etcd-ops.image: *image, etcd-ops.tls: '${FLEET_NATS_TLS:-}' }
+    # When a label changes, `up` recreates the container, which then loads the new permissions and settings.
+    labels: { etcd-ops.image: *image, etcd-ops.tls: '${FLEET_NATS_TLS:-}', etcd-ops.max-file-store: *max-file-store }
     ports: ['${FLEET_NATS_LISTEN:-127.0.0.1}:${ETCD_OPS_NATS_PORT-4222}:4222']
     volumes: ['nats-config:/nats:ro', 'nats-data:/data', '${ETCD_OPS_DEPLOY_DIR:-.}/tls:/tls:ro', *public]
     tmpfs: ['/tmp:size=16m,mode=1777']
@@ -325,6 +340,7 @@ services:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.14.0}
     profiles: [observe]
     restart: unless-stopped
+    depends_on: { prepare: { condition: service_completed_successfully, required: false } }
     ports: ['127.0.0.1:${ETCD_OPS_PROMETHEUS_PORT-9090}:9090']
     volumes: ['${ETCD_OPS_DEPLOY_DIR:-.}/prometheus:/etc/prometheus:ro', 'prometheus:/prometheus']
     stop_grace_period: 30s

@@ -102,8 +102,8 @@ services:
 
   setup: *built
 
-  # The examples need no set-up.
-  prepare: { <<: *built, entrypoint: ['true'] }
+  # The examples need no set-up, so `prepare` only makes the files readable.
+  prepare: { <<: *built, entrypoint: [sh, /app/compose/share-files.sh, /project, /fleet, /keys] }
 
   # `apply` runs without --prune, so that clusters that you have added are kept.
   apply:

@@ -8,6 +8,7 @@ file=/fleet/clusters.yaml
 # services start even if one of the checks below fails.
 chgrp -hR node /fleet
 chmod -R g+rX /fleet
+sh /app/compose/share-files.sh /project /keys
 
 [ -f $file ] || refuse 'fleet/clusters.yaml is missing. Run: docker compose run --rm setup' \
   '缺少 fleet/clusters.yaml。请执行：docker compose run --rm setup'

@@ -94,3 +94,4 @@ for folder in fleet keys tls public users; do
   chown -hR "$owner:node" $folder
   chmod -R g+rX $folder
 done
+sh /app/compose/share-files.sh .

@@ -1,0 +1,29 @@
+#!/bin/sh
+# This script runs as root, and makes the bind-mounted files readable for the containers. A copied key is usually readable only by its
+# owner, and a umask such as 027 does the same to the files of the archive. It ignores errors, because a directory may be absent or
+# read-only, and the services name any file that they cannot read.
+#   share-files.sh PROJECT [DIRECTORY...]    DIRECTORY is the mount point of a further directory with secrets
+project=$1
+shift
+
+# These files hold no secrets. Prometheus and Grafana read them as users of their own.
+for folder in prometheus grafana compose; do
+  [ ! -d "$project/$folder" ] || chmod -R a+rX "$project/$folder"
+done
+
+# Runs a `find` action on the files and directories below $1 that user 1000 cannot read.
+find_unreadable() {
+  top=$1
+  shift
+  find "$top" ! -uid 1000 \( \
+    -type f ! -perm -o=r ! \( -gid 1000 -perm -g=r \) -o \
+    -type d ! -perm -o=rx ! \( -gid 1000 -perm -g=rx \) \) "$@"
+}
+
+# These directories hold secrets, so only the services' group gets access. On the host, the same group ID may belong to another user, so the
+# project directory is closed first.
+for folder in "$@" "$project/tls" "$project/public" "$project/users"; do
+  [ -d "$folder" ] && [ -n "$(find_unreadable "$folder" -print -quit)" ] || continue
+  chmod go= "$project" && find_unreadable "$folder" -exec chgrp -h 1000 {} \; -exec chmod g=rX {} \;
+done
+exit 0
