@@ -1,6 +1,7 @@
+import { rmSync } from 'node:fs';
 import { createAuthority, freePorts, missingServers, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { certificateEnds, peerCertificateEnds } from './certificate-ends.ts';
+import { certificateEnds, findUnreadableTlsFile, peerCertificateEnds } from './certificate-ends.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -25,4 +26,8 @@ test('reads when certificates expire, also an expired one of the client, and lea
   ]);
   const ofPeers = await peerCertificateEnds([etcd.endpoint, ...etcd.peerUrls], access, context.signal);
   expect(ofPeers.map(({ certificate }) => certificate)).toEqual(['peer', 'ca']);
+  expect(findUnreadableTlsFile(access)).toBeUndefined();
+  rmSync(access.tls.keyFile);
+  expect(findUnreadableTlsFile(access)).toBe(access.tls.keyFile);
+  expect(findUnreadableTlsFile({ ...access, endpoints: ['http://127.0.0.1:1'] })).toBeUndefined();
 });

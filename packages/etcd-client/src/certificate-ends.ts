@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { closeSync, constants, openSync } from 'node:fs';
 import { isEtcdOpsError, responseTimeout } from '@etcd-ops/core';
 import { CONNECT_TIMEOUT_DEFAULT_MS, parseEndpoint, type EtcdAccess, type EtcdAddress } from './access.ts';
 import { openTls } from './grpc/open-socket.ts';
@@ -12,6 +13,19 @@ export interface CertificateEnd {
   /** The endpoint that presented the certificate. It is empty for the client certificate. */
   endpoint: string;
   endMs: number;
+}
+
+/** Returns the TLS file that a new connection could not read. Open connections keep working without it. */
+export function findUnreadableTlsFile({ endpoints, tls = {} }: EtcdAccess): string | undefined {
+  if (!endpoints.some((endpoint) => parseEndpoint(endpoint, tls).secure)) return undefined;
+  return [tls.caFile, tls.certFile, tls.keyFile].find((path) => {
+    try {
+      if (path !== undefined) closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
+      return false;
+    } catch {
+      return true;
+    }
+  });
 }
 
 /** Reads the expiry times of a cluster's client, server and CA certificates, including expired ones. Omits those that cannot be read. */

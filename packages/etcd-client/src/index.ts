@@ -1,5 +1,10 @@
 export { parseEndpoint, type EtcdAccess, type EtcdAuth, type EtcdTlsAccess } from './access.ts';
-export { certificateEnds, peerCertificateEnds, type CertificateEnd } from './certificate-ends.ts';
+export {
+  certificateEnds,
+  findUnreadableTlsFile,
+  peerCertificateEnds,
+  type CertificateEnd,
+} from './certificate-ends.ts';
 export { bodyOf, getFromEtcd } from './etcd-http.ts';
 export { EtcdCluster } from './etcd-cluster.ts';
 export { EtcdKeys } from './etcd-keys.ts';

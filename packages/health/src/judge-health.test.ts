@@ -258,6 +258,11 @@ describe('the problems of a cluster', () => {
     ['a mirror is silent', mirrored(90), ['mirror-silent']],
     ['a mirror reports', mirrored(6), []],
     ['a certificate ends in 29 days', validFor(29), ['certificate-expires']],
+    [
+      'a key is unreadable',
+      { capture: capture({ etcd: etcd({ unreadableFile: '/a.key' }) }) },
+      ['tls-file-unreadable'],
+    ],
     ['a certificate ends in 31 days', validFor(31), []],
   ])('%s', ([, fields, expected]) => expect(idsOf({ ...FINE, ...fields })).toEqual(expected));
 

@@ -12,6 +12,7 @@ export { oneLine } from './one-line.ts';
 export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-command.ts';
 export { reasonText } from './system-errors.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
+export { adviseReadable } from './unreadable-file.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { describeFreshness } from './freshness.ts';
 export { sentWarningsIn, warningTexts } from './warnings-zh.ts';

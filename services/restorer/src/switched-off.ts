@@ -1,5 +1,6 @@
 import { refuseUnanswered } from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import { adviseComposeUndo } from './replies/undo-advice.ts';
 import type { RestorerSettings } from './settings.ts';
 
 const READS = ['get', 'history', 'diff', 'usage', 'deleted', 'view'];
@@ -20,9 +21,12 @@ const ALLOW_WRITES = {
 export function explainSwitchedOff({ ops, secrets }: ServiceContext, settings: RestorerSettings): Disposable {
   const refusals = new DisposableStack();
   if (settings.readConcurrencyMax === 0) {
-    for (const name of [...READS, ...WRITES]) refusals.use(refuseUnanswered(ops, name, ALLOW_READS));
+    for (const name of [...READS, ...WRITES]) refusals.use(refuseUnanswered(ops, name, () => ALLOW_READS));
   } else if (settings.undeleteAuthDir === undefined) {
-    for (const name of secrets.isEnabled ? ['live'] : WRITES) refusals.use(refuseUnanswered(ops, name, ALLOW_WRITES));
+    for (const name of secrets.isEnabled ? ['live'] : WRITES) {
+      const remedyFor = (text: string) => adviseComposeUndo(name, text) ?? ALLOW_WRITES;
+      refusals.use(refuseUnanswered(ops, name, remedyFor));
+    }
   }
   return refusals;
 }

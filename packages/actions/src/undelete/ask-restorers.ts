@@ -12,7 +12,16 @@ import type { RemoteUndoContext, UndoPlan } from './undo-plan.ts';
 type Answer = z.infer<typeof undeleteAnswerSchema>;
 type SharedPage = Pick<
   Answer,
-  'moment' | 'plan' | 'next' | 'progress' | 'present' | 'leftOut' | 'changedMeanwhile' | 'registryPrefixes'
+  | 'moment'
+  | 'plan'
+  | 'note'
+  | 'command'
+  | 'next'
+  | 'progress'
+  | 'present'
+  | 'leftOut'
+  | 'changedMeanwhile'
+  | 'registryPrefixes'
 > & { read: string };
 
 /**
@@ -86,6 +95,8 @@ export async function askRestorers<Page extends SharedPage>(
     read: _read,
     next: _next,
     progress: _progress,
+    note: _note,
+    command: _command,
     moment,
     plan,
     ...answer

@@ -66,6 +66,8 @@ const etcdFactsSchema = z.object({
   certificate: z
     .object({ kind: z.string().max(64), endpoint: z.string().max(2_048), endsAt: isoTimeSchema })
     .exactOptional(),
+  /** A TLS file that the watcher can no longer read. Its open connections still use the earlier contents. */
+  unreadableFile: z.string().max(4_096).exactOptional(),
   /** The names of members that still form a majority, but that cannot be reached through any configured endpoint. */
   elsewhere: z.array(z.string().max(200)).max(64).exactOptional(),
   /**

@@ -12,7 +12,7 @@ test(
   async () => {
     await using server = await startNats();
     await using bus = await connectBus({ url: server.url, name: 'test' });
-    using _refusal = refuseUnanswered(bus, 'undelete', { en: 'Switch it on.', zh: '请启用。' });
+    using _refusal = refuseUnanswered(bus, 'undelete', () => ({ en: 'Switch it on.', zh: '请启用。' }));
     const ask = () => callApi(bus, 'undelete', {}, { answer: z.string(), timeoutMs: 30_000 });
     const refusal = await ask().catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'BUS_UNREACHABLE', remedy: 'Switch it on.' });

@@ -18,21 +18,25 @@ const REFUSE_AFTER_MS = 4_000;
  * instance still receives every request. The error is sent after a delay, so that a real reply arrives first. A client uses only the first
  * reply.
  */
-export function refuseUnanswered(bus: Bus, endpoint: string, remedy: LocalizedText): Disposable {
+export function refuseUnanswered(
+  bus: Bus,
+  endpoint: string,
+  remedyFor: (requestText: string) => LocalizedText,
+): Disposable {
   const subject = apiSubject(endpoint);
-  const error = new EtcdOpsError('BUS_UNREACHABLE', {
-    message: {
-      en: `${subject} is disabled in this restorer service, and no other instance of that service has answered`,
-      zh: `此 restorer 未启用 ${subject}，也没有其他 restorer 应答`,
-    },
-    remedy,
-    facts: { switchedOff: endpoint },
-  });
-  const [body, added] = [errorBody(error), headers()];
-  added.set(ServiceErrorCodeHeader, String(statusOf(body)));
-  added.set(ServiceErrorHeader, error.code);
-  added.set(FACTS_HEADER, JSON.stringify(failureOf(error).facts));
   const refuse = async (message: Msg): Promise<void> => {
+    const error = new EtcdOpsError('BUS_UNREACHABLE', {
+      message: {
+        en: `${subject} is disabled in this restorer service, and no other instance of that service has answered`,
+        zh: `此 restorer 未启用 ${subject}，也没有其他 restorer 应答`,
+      },
+      remedy: remedyFor(message.string()),
+      facts: { switchedOff: endpoint },
+    });
+    const [body, added] = [errorBody(error), headers()];
+    added.set(ServiceErrorCodeHeader, String(statusOf(body)));
+    added.set(ServiceErrorHeader, error.code);
+    added.set(FACTS_HEADER, JSON.stringify(failureOf(error).facts));
     await delay(REFUSE_AFTER_MS, undefined, { ref: false });
     message.respond(JSON.stringify(body), { headers: added });
   };

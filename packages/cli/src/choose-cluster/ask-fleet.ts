@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { askFleetStatus, type ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { isEtcdOpsError, isMissing, orError } from '@etcd-ops/core';
 import {
   connectFleet,
   connectTo,
@@ -30,7 +29,7 @@ export interface FleetPlace {
  */
 export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlace): Promise<KnownCluster[]> {
   const record = stateDir === undefined ? undefined : readDaemonRecord(stateDir);
-  const { access = record?.nats, identityFile = record?.identityFiles?.filter((file) => existsSync(file)) } = given;
+  const { access = record?.nats, identityFile = record?.identityFiles?.filter((file) => !isMissing(file)) } = given;
   const directory = stateDir === undefined ? {} : { stateDir };
   const specsOrError = await orError(async () => {
     await using bus = await (access === undefined || record?.hasEnded === true

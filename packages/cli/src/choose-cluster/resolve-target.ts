@@ -20,6 +20,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isMissing } from '@etcd-ops/core';
 import { type LocalizedText, shellLine, UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { IdleFlagReporter } from '../options/idle-flags.ts';
@@ -274,7 +275,7 @@ function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses
   const endpoints = (options['endpoints'] ?? etcd['endpoints']) as string[];
   if (!ownsEndpoints(known, endpoints)) return options;
   const isUnset = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
-  const isMissingFile = (key: string): boolean => key.endsWith('File') && !existsSync(String(etcd[key]));
+  const isMissingFile = (key: string): boolean => key.endsWith('File') && isMissing(String(etcd[key]));
   const keys = ETCD_GROUPS.filter((group) => group.every(isUnset))
     .map((group) => group.filter((key) => etcd[key] !== undefined))
     .filter((group) => !group.some(isMissingFile));

@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { describeError, EtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isMissing } from '@etcd-ops/core';
 import { usesOfCall } from '../options/call.ts';
 import { flagName, type Command } from '../options/define-command.ts';
 import type { KnownCluster } from '../choose-cluster/known-cluster.ts';
@@ -30,7 +29,7 @@ export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host
   // would not help.
   if (usesOfCall(call).fleet === 'runs-command') return error;
   const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
-  if (named.every((path) => existsSync(path))) return error;
+  if (!named.some(isMissing)) return error;
   try {
     const nats = options['nats'] === undefined ? fleetOfEnvironment(host) : options;
     const clusters = nats === undefined ? [] : await askFleet({ options: nats });
@@ -50,7 +49,7 @@ export function explainFleetPaths(
 ): EtcdOpsError {
   const pathOf = (key: string): string => (store[key] ?? etcd[key] ?? '') as string;
   const isAbsent = (key: string): boolean =>
-    key in command.flags && !settings.has(key) && isAbsolute(pathOf(key)) && !existsSync(pathOf(key));
+    key in command.flags && !settings.has(key) && isAbsolute(pathOf(key)) && isMissing(pathOf(key));
   const absent = PATH_GROUPS.map((group) => group.filter(isAbsent)).find((group) =>
     group.some((key) => describeError(error).includes(pathOf(key))),
   );

@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { clusterSpecSchema, storingIn, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, isMissing, type ObjectStore } from '@etcd-ops/core';
 import { isLoopback } from '@etcd-ops/core/addresses';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import { shellLine } from '@etcd-ops/texts';
@@ -98,7 +97,7 @@ async function encryptionOfFleet(
   options: EncryptionOptions,
 ): Promise<ClusterSpec['encryption']> {
   const { recipients = [], recipientsFile } = encryption ?? {};
-  const own = recipientsFile === undefined || existsSync(recipientsFile) ? undefined : await identitiesOf(options);
+  const own = recipientsFile === undefined || !isMissing(recipientsFile) ? undefined : await identitiesOf(options);
   return (
     recipientsSpecOf(options) ?? (own === undefined ? encryption : { recipients: [...recipients, ...own.confirmed] })
   );
@@ -159,7 +158,7 @@ async function readRecordedSpec(
     });
   }
   const isUsable = (login: NonNullable<ClusterSpec['auth']>): boolean =>
-    isUsersServer && existsSync(login.passwordFile);
+    isUsersServer && !isMissing(login.passwordFile);
   return {
     ...spec,
     ...(auth && isUsable(auth) && { auth }),

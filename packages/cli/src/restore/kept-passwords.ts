@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashPasswords } from '@etcd-ops/actions/restore';
-import { BoltFile, EtcdOpsError, passwordHashOf } from '@etcd-ops/core';
+import { BoltFile, EtcdOpsError, isMissing, passwordHashOf } from '@etcd-ops/core';
 import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 
 const DATABASE = 'member/snap/db';
@@ -17,7 +17,7 @@ export async function readKeptPasswords(values: readonly string[]): Promise<Reco
     return { username: at > 0 ? value.slice(0, at) : 'root', passwordFile: value.slice(at + 1) };
   });
   // The error does not quote the value, because the user may have passed the password itself.
-  if (users.some(({ passwordFile }) => !existsSync(passwordFile))) {
+  if (users.some(({ passwordFile }) => isMissing(passwordFile))) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'The file given with --keep-password does not exist', zh: '--keep-password 指定的文件不存在' },
       remedy: {

@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, isMissing } from '@etcd-ops/core';
 import { readDaemonRecord } from '@etcd-ops/daemon';
 
 /** Reads the cluster configurations with which a daemon was started. They are in its state directory, so the daemon need not be running. */
@@ -37,5 +36,5 @@ export function withoutMissingCredentials(store: ClusterSpec['store']): ClusterS
 }
 
 function allExist(...paths: (string | undefined)[]): boolean {
-  return paths.every((path) => path === undefined || existsSync(path));
+  return paths.every((path) => path === undefined || !isMissing(path));
 }

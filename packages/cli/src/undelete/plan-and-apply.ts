@@ -117,8 +117,8 @@ function notServed(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: cause.message,
     remedy: {
-      en: 'The restorer service writes to clusters only if ETCD_OPS_UNDELETE_AUTH_DIR is set, and only for NATS users with the role operator-ops.',
-      zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
+      en: 'To write to etcd directly, omit --nats. The restorer service writes to clusters only if ETCD_OPS_UNDELETE_AUTH_DIR is set, and only for NATS users with the role operator-ops.',
+      zh: '如需直接写入 etcd，请去掉 --nats。restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
     },
     cause,
   });

@@ -1,4 +1,5 @@
 import { decodePassword, EtcdOpsError, isEtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
+import { adviseReadable } from '@etcd-ops/texts';
 import type { EtcdAuth } from '../access.ts';
 
 const PASSWORD_BYTES_MAX = 64 * 1024;
@@ -85,7 +86,10 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
         en: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`,
         zh: `无法读取 etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}`,
       },
-      remedy: { en: 'Check the path and the file permissions.', zh: '请检查路径和文件权限。' },
+      remedy:
+        (error as NodeJS.ErrnoException).code === 'EACCES'
+          ? adviseReadable()
+          : { en: 'Check the path.', zh: '请检查路径。' },
       cause: error,
     });
   }

@@ -10,6 +10,7 @@ import {
   type LocalizedText,
   type PemUse,
 } from '@etcd-ops/core';
+import { adviseReadable } from '@etcd-ops/texts';
 import type { EtcdTlsAccess } from '../access.ts';
 
 /** The minimum interval between two checks for changed TLS files. The files are checked only when a call is made. */
@@ -155,10 +156,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
         en: `The TLS file ${path} cannot be read: ${reason.en}`,
         zh: `无法读取 TLS 文件 ${path}：${reason.zh}`,
       },
-      remedy: {
-        en: `Check the path. Also check that the user ${process.getuid?.()} has permission to read the file and to access its parent directories.`,
-        zh: `请检查路径，并确认用户 ${process.getuid?.()} 可以读取该文件并进入其所在目录。`,
-      },
+      remedy: code === 'EACCES' ? adviseReadable() : { en: 'Check the path.', zh: '请检查路径。' },
       facts: { path },
       cause: error,
     });

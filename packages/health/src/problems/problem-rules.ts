@@ -179,6 +179,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
 
   'store-is-local': { delayMs: MINUTE },
   'certificate-expires': { delayMs: MINUTE },
+  'tls-file-unreadable': { delayMs: MINUTE },
   'copy-late': { per: 'destination', delayMs: MINUTE },
   'mirror-silent': { per: 'mirror', delayMs: MINUTE },
   'retention-stands': { delayMs: MINUTE },

@@ -1,4 +1,4 @@
-import { formatTime, type LocalizedText } from '@etcd-ops/texts';
+import { adviseReadable, composeCall, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { describeMistakenFolder } from '@etcd-ops/texts/parse';
 import { problemKind } from './problem-kind.ts';
 
@@ -42,6 +42,26 @@ export const UPKEEP_PROBLEMS = {
         command: ['check'],
       };
     },
+  }),
+
+  'tls-file-unreadable': problemKind<{ path: string }>({
+    severity: 'warning',
+    page: 'monitoring.md#health-of-the-clusters',
+    describe: ({ path }) => ({
+      message: {
+        en: `The TLS file ${path} cannot be read. Backups can continue over open connections, but stop at the next restart.`,
+        zh: `无法读取 TLS 文件 ${path}。备份可通过已建立的连接继续，但下次重启后会停止。`,
+      },
+      advice:
+        composeCall() === undefined
+          ? {
+              en: 'Check that the file exists, and that the user that runs the backups can read it.',
+              zh: '请确认该文件存在，且运行备份的用户可以读取它。',
+            }
+          : adviseReadable(),
+      lead: { en: 'Then test the connections:', zh: '然后检查连接：' },
+      command: ['check'],
+    }),
   }),
 
   'copy-late': problemKind<{ destination: string }>({

@@ -5,7 +5,7 @@ import type { HealthProblem } from '../problems/problem.ts';
 
 /**
  * Returns the problems that produce no error: overdue retention or copies, a mirror that stopped reporting, a certificate that expires
- * soon, and backups that go to a local folder which was probably meant to be a remote store.
+ * soon or cannot be read, and backups that go to a local folder which was probably meant to be a remote store.
  */
 export function judgeUpkeep(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { mistakenFolders = [], mirrors = [], capture } = report;
@@ -21,6 +21,8 @@ export function judgeUpkeep(report: ClusterReport, nowMs: number): HealthProblem
   if (certificate !== undefined && expiresSoon(Date.parse(certificate.endsAt), nowMs)) {
     problems.push({ id: 'certificate-expires', facts: certificate });
   }
+  const path = capture?.etcd?.unreadableFile;
+  if (path !== undefined) problems.push({ id: 'tls-file-unreadable', facts: { path } });
   return problems;
 }
 

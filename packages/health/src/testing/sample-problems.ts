@@ -84,6 +84,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   },
   'disk-low': { host: 'cp1', path: '/var/lib/etcd-ops', freeBytes: 2.5e9, neededBytes: 3.3e9 },
   'store-is-local': { folder: '/srv/etcd-backups', mistakenFor: 's3://etcd-backups' },
+  'tls-file-unreadable': { path: '/etc/etcd/client.key' },
   'certificate-expires': { kind: 'server', endpoint: '10.0.0.1:2379', endsAt: '2027-01-12T08:00:00.000Z' },
   'copy-late': { destination: 'far' },
   'mirror-silent': { mirror: 'far' },

@@ -158,8 +158,8 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
       remedy: {
-        en: 'Create the missing file, and make it readable by the user that runs the console.',
-        zh: '请创建该文件，并使此进程的用户可读。',
+        en: 'Check that the file exists, and that the user that runs the console can read it.',
+        zh: '请确认该文件存在，且此进程的用户可读。',
       },
       cause,
     });

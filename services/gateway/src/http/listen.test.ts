@@ -92,3 +92,9 @@ test('files that cannot be used are reported once per cause', async () => {
   expect(reported).toEqual(causes);
   await scratch.remove();
 });
+
+test('a file that cannot be read is not reported as a wrong certificate', async () => {
+  await expect(readTlsPair({ certFile: '/absent.crt', keyFile: '/absent.key' })).rejects.toThrow(
+    '/absent.crt cannot be read',
+  );
+});

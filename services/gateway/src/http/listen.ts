@@ -37,8 +37,15 @@ export async function listenFor({ app }: Listener, { listen }: AccessConfig): Pr
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsPair> {
   const read = async (path: string, use: 'certificates' | 'key'): Promise<string> => {
+    const bytes = await readFile(path).catch((cause: unknown) => {
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: { en: `The TLS file ${path} cannot be read`, zh: `无法读取 TLS 文件 ${path}` },
+        remedy: { en: 'Check the path and its permissions.', zh: '请检查路径及其权限。' },
+        cause,
+      });
+    });
     try {
-      return readPem(await readFile(path), use);
+      return readPem(bytes, use);
     } catch (cause) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {

@@ -16,6 +16,7 @@ import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
 import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
+import { howToApply } from '../replies/undo-advice.ts';
 import { requireOwnRepository } from '../require-own-repository.ts';
 import { audited } from './audited-change.ts';
 import { findKubeconfig, listKubeTargets } from './kube-targets.ts';
@@ -55,8 +56,13 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
   const plan = await (confirmation === undefined
     ? planUndelete(request, acting)
     : applyUndelete({ request, confirmation }, acting));
-  const kubeTargets = [...(await listKubeTargets(cluster, context.credentials)).keys()];
-  return [{ facts: kubeTargets.length === 0 ? {} : { kubeTargets } }, ...answerParts(cluster, plan, acting.missing)];
+  // The keys may have been written already, so a folder that cannot be listed must not fail the request.
+  const kubeTargets = [...((await listKubeTargets(cluster, context.credentials).catch(() => undefined))?.keys() ?? [])];
+  const facts = {
+    ...(kubeTargets.length > 0 && { kubeTargets }),
+    ...howToApply('undelete', message, plan.confirmation),
+  };
+  return [{ facts }, ...answerParts(cluster, plan, acting.missing)];
 }
 
 /** Handles `etcdops.rollback`. As with `answerUndelete`, a first request returns the plan, and a second request applies it. */
@@ -76,7 +82,8 @@ export async function answerRollback(message: RollbackRequest, context: Context)
   const plan = await (confirmation === undefined
     ? planRollback(request, acting)
     : applyRollback({ request, confirmation }, acting));
-  return answerParts(cluster, plan, acting.missing);
+  const facts = howToApply('rollback', message, plan.confirmation);
+  return [{ facts }, ...answerParts(cluster, plan, acting.missing)];
 }
 
 async function openTarget(

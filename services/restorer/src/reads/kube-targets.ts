@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { kubeTargetSchema } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
-import { credentialsFolder } from './writer-access.ts';
+import { EtcdOpsError, isMissing } from '@etcd-ops/core';
+import { credentialsFolder, unreadableCredentials } from './writer-access.ts';
 
 const SUFFIX = '.kubeconfig';
 
@@ -15,7 +15,10 @@ const SUFFIX = '.kubeconfig';
 export async function listKubeTargets(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
   if (directory === undefined) return new Map();
   const folder = credentialsFolder(cluster, directory);
-  const files = await readdir(folder).catch(() => []);
+  const files = await readdir(folder).catch((error: unknown) => {
+    if (isMissing(folder)) return [];
+    throw unreadableCredentials(folder, error);
+  });
   const names = files.filter((file) => file.endsWith(SUFFIX)).map((file) => file.slice(0, -SUFFIX.length));
   const valid = names.filter((name) => kubeTargetSchema.safeParse(name).success);
   return new Map(valid.toSorted().map((name) => [name, join(folder, name + SUFFIX)]));

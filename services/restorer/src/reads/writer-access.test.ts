@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { tempDir } from '@etcd-ops/test-kit';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { tempDir, withoutRoot } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { findKubeconfig } from './kube-targets.ts';
 import { writerAccess } from './writer-access.ts';
 
 test('the files of a cluster are read as people save them', async () => {
@@ -17,4 +18,26 @@ test('the files of a cluster are read as people save them', async () => {
   writeFileSync(dir.file('prod', 'endpoints'), Buffer.from('# caf\xE9\nhttps://a:2379\n', 'latin1'));
   await expect(writerAccess('prod', dir.path)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
   await expect(writerAccess('test', dir.path)).rejects.toMatchObject({ code: 'ETCD_AUTH' });
+});
+
+test('an unreadable file or directory is not taken for a missing one', async () => {
+  await using dir = tempDir();
+  const file = (name: string): string => dir.file('prod', name);
+  mkdirSync(dir.file('prod'));
+  for (const name of ['endpoints', 'username']) writeFileSync(file(name), 'a', { mode: 0o644 });
+  for (const name of ['tls.key', 'password']) writeFileSync(file(name), 'a', { mode: 0 });
+  const read = async (modes: Record<string, number>, work = (): Promise<unknown> => writerAccess('prod', dir.path)) => {
+    for (const [name, mode] of Object.entries({ '..': 0o755, ...modes })) chmodSync(file(name), mode);
+    using _ = withoutRoot();
+    return await work().catch(String);
+  };
+  // The etcd client reads these files, and names the one that it cannot read.
+  expect(await read({ '.': 0o755 })).toMatchObject({
+    tls: { keyFile: file('tls.key') },
+    auth: { passwordFile: file('password') },
+  });
+  expect(await read({ username: 0 })).toContain(`cannot read ${file('username')}`);
+  expect(await read({ '.': 0 })).toContain(`cannot read ${file('endpoints')}`);
+  expect(await read({}, () => findKubeconfig('a', 'prod', dir.path))).toContain(`cannot read ${dir.file('prod')}`);
+  chmodSync(dir.file('prod'), 0o755);
 });

@@ -1,10 +1,9 @@
-import { constants } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { clusterKey, type ClusterSpec } from '@etcd-ops/bus';
-import { decodeLines, EtcdOpsError, isEtcdOpsError, readBounded, readValue } from '@etcd-ops/core';
+import { decodeLines, EtcdOpsError, isEtcdOpsError, isMissing, readBounded, readValue } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { backupOfCluster, secretPath, writerSecretOf, type ServiceContext } from '@etcd-ops/service-kit';
+import { adviseReadable } from '@etcd-ops/texts';
 
 const FILE_BYTES_MAX = 64 * 1024;
 /** Cluster names that can be used as directory names unchanged. Other names are encoded in the same way as in NATS subjects. */
@@ -47,23 +46,14 @@ export async function resolveWriterAccess(
 }
 
 async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
-  const pathOf = async (name: string): Promise<string | undefined> => {
-    const path = join(own, name);
-    return access(path, constants.R_OK).then(
-      () => path,
-      () => undefined,
-    );
-  };
+  const pathOf = (name: string): string | undefined => (isMissing(join(own, name)) ? undefined : join(own, name));
   const textOf = async (name: string): Promise<string> => {
-    const path = await pathOf(name);
+    const path = pathOf(name);
     if (path === undefined) return '';
     try {
       return decodeLines(await readBounded(path, FILE_BYTES_MAX));
     } catch (cause) {
-      throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
-        cause,
-      });
+      throw unreadableCredentials(path, cause);
     }
   };
   const endpoints = (await textOf('endpoints'))
@@ -72,14 +62,22 @@ async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
     .map((endpoint) => readValue(endpoint, 'ascii'))
     .filter((endpoint) => endpoint !== '');
   if (endpoints.length === 0) throw notAllowed(cluster, own);
-  const files = { caFile: await pathOf('ca.crt'), certFile: await pathOf('tls.crt'), keyFile: await pathOf('tls.key') };
+  const files = { caFile: pathOf('ca.crt'), certFile: pathOf('tls.crt'), keyFile: pathOf('tls.key') };
   const tls: EtcdTlsAccess = Object.fromEntries(Object.entries(files).filter(([, path]) => path !== undefined));
-  const [username, passwordFile] = [readValue(await textOf('username'), 'user'), await pathOf('password')];
+  const [username, passwordFile] = [readValue(await textOf('username'), 'user'), pathOf('password')];
   return {
     endpoints,
     ...(Object.keys(tls).length === 0 ? {} : { tls }),
     ...(username === '' || passwordFile === undefined ? {} : { auth: { username, passwordFile } }),
   };
+}
+
+export function unreadableCredentials(path: string, cause: unknown): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `The restorer service cannot read ${path}`, zh: `restorer 无法读取 ${path}` },
+    ...((cause as NodeJS.ErrnoException).code === 'EACCES' && { remedy: adviseReadable() }),
+    cause,
+  });
 }
 
 function notAllowed(cluster: string, path: string): EtcdOpsError {
@@ -92,6 +90,6 @@ function notAllowed(cluster: string, path: string): EtcdOpsError {
       en: `On each host that runs the restorer service, create the file endpoints in ${path}. Add those of these files that etcd needs: username, password, ca.crt, tls.crt and tls.key.`,
       zh: `请在各 restorer 的 ${path} 中创建文件 endpoints。若 etcd 需要，再添加文件 username、password、ca.crt、tls.crt 与 tls.key。`,
     },
-    facts: { path },
+    facts: { path, noWriter: cluster },
   });
 }

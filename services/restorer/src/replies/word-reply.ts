@@ -8,6 +8,7 @@ import { readLooseFields, type Fields } from './loose-fields.ts';
 import { withPrefixedCommands } from './reply-texts.ts';
 import { typedZoneOf, withTimesIn } from './reply-times.ts';
 import type { ReplyHost } from './try-proposal.ts';
+import { adviseComposeUndo } from './undo-advice.ts';
 
 /** Deadline for testing suggested corrections, measured from the request's arrival. `nats req` waits only five seconds for the reply. */
 const REPLY_MS_MAX = 3_000;
@@ -28,7 +29,10 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const earlier = isOfRestore ? await withTimeout(search(), stretched(EARLIER_MS_MAX)) : undefined;
   const withFields = isOfRestore && refusal?.remedy !== undefined && asked.failure !== undefined;
   const { message, remedy } = withFields ? errorOfFailure(asked.failure!).textsOn(REQUEST_SURFACE) : (refusal ?? {});
-  const reply = { ...answer, ...(refusal && { error: { ...refusal, message, remedy, ...corrected } }), earlier };
+  const lacksCredentials = asked.failure?.facts?.['noWriter'] !== undefined;
+  const instead = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
+  const error = refusal && { ...refusal, message, remedy: instead ?? remedy, ...corrected };
+  const reply = { ...answer, ...(error && { error }), earlier };
   const zone = typedZoneOf(given) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
   // Existing scripts may read replies line by line, so only the short status is printed on several lines.

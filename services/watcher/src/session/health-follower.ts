@@ -2,7 +2,13 @@ import { describeEtcd, urlsFromHere, withProblemTimes, type Assessment } from '@
 import { expiresSoon } from '@etcd-ops/health';
 import { failureOf, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
-import { certificateEnds, peerCertificateEnds, type CertificateEnd, type EtcdAccess } from '@etcd-ops/etcd-client';
+import {
+  certificateEnds,
+  findUnreadableTlsFile,
+  peerCertificateEnds,
+  type CertificateEnd,
+  type EtcdAccess,
+} from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';
 import type { Reading } from './cluster-poll.ts';
@@ -47,6 +53,7 @@ export class HealthFollower implements Disposable {
   readonly #clientCertificates = { atMs: -Infinity, everyMs: CERTIFICATES_MS, ends: [] as CertificateEnd[] };
   readonly #peerCertificates = { atMs: -Infinity, everyMs: PEER_CERTIFICATES_MS, ends: [] as CertificateEnd[] };
   #facts: EtcdFacts | undefined;
+  #unreadableFile: string | undefined;
 
   constructor(options: HealthFollowerOptions) {
     this.#options = options;
@@ -65,6 +72,7 @@ export class HealthFollower implements Disposable {
       // Read the certificates before querying the members, because the query fails once the certificates have expired.
       await this.#readCertificates(this.#clientCertificates, (access) => certificateEnds(access, signal));
       await using loan = await etcd.borrow(spec, { signal });
+      this.#unreadableFile = findUnreadableTlsFile(loan.cluster.access);
       const cluster = await members.read(loan.cluster, signal);
       metrics.assessed(spec.name, cluster);
       this.#publish(withProblemTimes(withLastAnswers(describeEtcd(cluster), this.#facts), this.#facts));
@@ -128,7 +136,8 @@ export class HealthFollower implements Disposable {
       endpoint: first.endpoint,
       endsAt: new Date(first.endMs).toISOString(),
     };
-    this.#options.onFacts({ ...facts, ...(certificate && { certificate }) });
+    const unreadableFile = this.#unreadableFile;
+    this.#options.onFacts({ ...facts, ...(certificate && { certificate }), ...(unreadableFile && { unreadableFile }) });
   }
 }
 

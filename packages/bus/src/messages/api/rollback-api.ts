@@ -138,6 +138,8 @@ export const rollbackAnswerSchema = z.object({
   /** Only the first page of a paginated reply has these fields. */
   moment: momentFactsSchema.exactOptional(),
   plan: undeleteAnswerSchema.shape.plan,
+  note: undeleteAnswerSchema.shape.note,
+  command: undeleteAnswerSchema.shape.command,
   ...rollbackReportShape,
   next: undeleteAnswerSchema.shape.next,
   progress: undeleteAnswerSchema.shape.progress,

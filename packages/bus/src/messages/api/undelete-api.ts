@@ -132,6 +132,10 @@ export const undeleteAnswerSchema = z.object({
   moment: momentFactsSchema.exactOptional(),
   /** Identifies the plan. To apply the plan, the client sends this value as `write`. */
   plan: digestSchema.unwrap().exactOptional(),
+  /** Explains how to apply the plan. It is absent once the plan is applied. */
+  note: z.string().exactOptional(),
+  /** The `nats req` command that applies the plan. */
+  command: z.string().exactOptional(),
   /** The valid values of `kubeTarget` for this cluster. */
   kubeTargets: z.array(z.string()).exactOptional(),
   ...undeleteReportShape,

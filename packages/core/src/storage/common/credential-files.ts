@@ -58,7 +58,7 @@ export class CredentialFiles {
       }
       return this.#known.values;
     } catch (error) {
-      throw unreadable(error, this.path);
+      throw unreadableCredentials(error, this.path);
     }
   }
 
@@ -96,11 +96,11 @@ export async function readCredentialFile(path: string): Promise<string> {
   try {
     return await readText(path);
   } catch (error) {
-    throw unreadable(error, path);
+    throw unreadableCredentials(error, path);
   }
 }
 
-function unreadable(error: unknown, path: string): EtcdOpsError {
+export function unreadableCredentials(error: unknown, path: string): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeOf(error)}`,

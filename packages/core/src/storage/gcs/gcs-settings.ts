@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
-import { readCredentialFile } from '../common/credential-files.ts';
+import { readCredentialFile, unreadableCredentials } from '../common/credential-files.ts';
 import { credentialValue } from '../common/credential-value.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
@@ -86,7 +86,9 @@ async function findCredentialFile(place: string): Promise<string> {
   // If the path does not exist, try to read it anyway. The read then throws an error that names the cause.
   if (found === undefined) await readCredentialFile(place);
   if (found?.isDirectory() !== true) return place;
-  const names = await readdir(place).catch((): string[] => []);
+  const names = await readdir(place).catch((error: unknown) => {
+    throw unreadableCredentials(error, place);
+  });
   const others = names.filter((name) => /^[^.].*\.json$/.test(name));
   const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
   if (name !== undefined) return join(place, name);

@@ -1,5 +1,8 @@
+import { closeSync, openSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
+import { join } from 'node:path';
 import { loadSharedConfigFiles } from '@smithy/core/config';
+import { systemErrorCode } from '../common/local-errors.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 
 /** Endpoint and region from the configuration of Amazon's SDKs. */
@@ -69,6 +72,27 @@ export async function configuredCaFile(environment: Environment): Promise<string
       () => undefined,
     ))
   );
+}
+
+/**
+ * Returns the configuration files that could have provided credentials or a CA, but that this user may not read. The SDK silently treats
+ * such a file as empty (`loadSharedConfigFiles` of @smithy/core).
+ */
+export function unreadableConfiguration(environment: Environment, needed: 'credentials' | 'ca'): string[] {
+  const shared = (variable: string, name: string): string =>
+    nonEmpty(environment[variable]) ?? join(nonEmpty(environment['HOME']) ?? '', '.aws', name);
+  const paths =
+    needed === 'ca'
+      ? [nonEmpty(environment['AWS_CA_BUNDLE']) ?? []].flat()
+      : [shared('AWS_SHARED_CREDENTIALS_FILE', 'credentials'), shared('AWS_CONFIG_FILE', 'config')];
+  return paths.filter((path) => {
+    try {
+      closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
+      return false;
+    } catch (error) {
+      return systemErrorCode(error) === 'EACCES';
+    }
+  });
 }
 
 function nonEmpty(value: string | undefined): string | undefined {
