@@ -401,6 +401,35 @@ test.for<[string, Arrival, Arrival, string]>([
   expect((await holdsAfter(recorded, arriving)).holds).toEqual([expected]);
 });
 
+const HALF_DAY = { keepWithinMs: DAY_MS / 2 };
+
+test.for<[string, string, { fleet?: string; isScheduled?: boolean }, object[]]>([
+  ['an edit to 12 hours', 'silent', {}, [HALF_DAY]],
+  ['12 hours on another host', 'silent', { fleet: 'b' }, [HALF_DAY]],
+  ['12 hours, and then 18', 'silent', {}, [HALF_DAY, { keepWithinMs: 0.75 * DAY_MS }]],
+  ['12 hours twice', 'silent', {}, [HALF_DAY, HALF_DAY]],
+  ['an edit to 12 minutes', 'warns', {}, [{ keepWithinMs: 720_000 }]],
+  ['12 hours, and then 12 minutes', 'warns', {}, [HALF_DAY, { keepWithinMs: 720_000 }]],
+  ['12 hours, and then 2 fulls', 'warns', {}, [HALF_DAY, { keepLast: 2 }]],
+  ['12 hours, after one-off backups', 'warns', { isScheduled: false }, [HALF_DAY]],
+])('after 7 fulls on the default schedule, %s is pending and %s', async ([, expected, scene, retentions]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  const { fleet = 'a', isScheduled = true } = scene;
+  const ofDaemon = (name: string) => ({ ...arrival(name), source: { fleet: name, sequence: 1, isScheduled: true } });
+  const first = specOf({ retention: { maxBackups: 7 } });
+  await recordSpec(store, first, arrival('a'));
+  if (isScheduled) await recordSpec(store, first, ofDaemon('a'));
+  for (const retention of retentions) await recordSpec(store, specOf({ retention }), ofDaemon(fleet));
+  const record = (await readClusterRecord(store, 'prod'))!;
+  expect(standingRetentions(record, 0).map(({ isLonger }) => (isLonger === true ? 'silent' : 'warns'))).toEqual([
+    expected,
+  ]);
+  expect(record.weakened === undefined).toBe(expected === 'silent' || !isScheduled);
+  const inForce = retentionInForce(record, specOf({ retention: retentions.at(-1) }), 6 * DAY_MS);
+  expect(isShorter(inForce, first.retention)).toBe(false);
+});
+
 test('a second outdated host does not silence the warning of a hold', async () => {
   const { holds } = await holdsAfter(
     ['a', '@daily', { maxBackups: 100 }],

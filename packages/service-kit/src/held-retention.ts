@@ -146,15 +146,20 @@ function findHeld(
         host,
         at: new Date(atMs).toISOString(),
         until: new Date(atMs + HELD_MS).toISOString(),
-        ...(change.isEdit ? { isEdit: true } : reachesAsFar(change, record, spec) && { isLonger: true }),
+        ...(change.isEdit && { isEdit: true }),
+        ...(reachesAsFar(change, record, spec) && { isLonger: true }),
       };
     case 'stays':
-      return hold;
+      return hold?.isLonger === true && isShortened(change, record, spec) ? withWarning(hold) : hold;
     case 'ends':
       return hold && ended(hold);
     case 'none':
       return undefined;
   }
+}
+
+function withWarning({ isLonger: _, ...hold }: Hold): Hold {
+  return hold;
 }
 
 function withoutDestination(held: HeldRetention): Hold {
@@ -265,12 +270,18 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
  * pending, the snapshots that it protects may have been taken on a different schedule. And a one-off backup records the default schedule,
  * however seldom the user really runs it.
  */
-function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
-  const before = parseRecordedSpec(record.spec);
+function reachesAsFar(change: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const { schedule: byDefault } = clusterSpecSchema.shape.snapshots.parse({});
-  if (before === undefined || before.snapshots.schedule === byDefault) return false;
-  if (!isSameRetention(recorded, inForce)) return false;
-  return !isShorter(arriving, recorded, { schedules: schedulesOf(spec, before), ignoresCount: true });
+  const isDefault = parseRecordedSpec(record.spec)?.snapshots.schedule === byDefault;
+  if (isDefault && record.specSource?.isScheduled !== true) return false;
+  return isSameRetention(change.recorded, change.inForce) && !isShortened(change, record, spec);
+}
+
+/** Returns whether, given the snapshot schedule, the new rules may keep backups for less time than the recorded rules. */
+function isShortened({ arriving, recorded }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
+  const before = parseRecordedSpec(record.spec);
+  if (before === undefined) return true;
+  return isShorter(arriving, recorded, { schedules: schedulesOf(spec, before), ignoresCount: true });
 }
 
 /** Parses a recorded policy. Rules that this version cannot read are assumed to keep everything. */

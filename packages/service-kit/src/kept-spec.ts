@@ -47,6 +47,8 @@ export interface KeepSpecOptions {
    * `cluster.json`, because that is the job of the daemon that holds the lease.
    */
   isUnclaimed?: boolean;
+  /** True for a one-off backup, which does not follow the schedule in its configuration. */
+  isOneOff?: boolean | undefined;
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
@@ -69,13 +71,23 @@ export interface KeptSpec {
  * because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
-  const { store, bus, lastDone, isStale = false, isUnclaimed = false, clock, logger, signal } = options;
+  const {
+    store,
+    bus,
+    lastDone,
+    isStale = false,
+    isUnclaimed = false,
+    isOneOff = false,
+    clock,
+    logger,
+    signal,
+  } = options;
   const kept = { spec: fingerprintOf(spec) };
   const isCompared = compared.get(spec.name) === kept.spec;
   if (isCompared && lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
   compared.set(spec.name, kept.spec);
   try {
-    const source = bus && (await readSpecSource(bus));
+    const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };
     if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
     return isStale ? {} : kept;
@@ -174,7 +186,8 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   const isChanged = !isDeepStrictEqual(record.spec, spec);
   const next: ClusterRecord = { ...record, heldRetentions: findHeldRetentions(record, spec, arrival) };
   if (next.heldRetentions?.length === 0) delete next.heldRetentions;
-  if (source !== undefined && (isChanged || !continuesRecord(record, source))) next.specSource = source;
+  const isSameSource = continuesRecord(record, source) && source?.isScheduled === record.specSource?.isScheduled;
+  if (source !== undefined && (isChanged || !isSameSource)) next.specSource = source;
   if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
   const weakened = findWeakenings(record, spec, arrival);

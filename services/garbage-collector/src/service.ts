@@ -148,7 +148,8 @@ class Collector {
     destination?: { name: string; store: ObjectStore },
   ): Promise<ClusterSpec['retention']> {
     const { bus, clock } = this.#context;
-    const arrival = { atMs: clock.now(), source: await readSpecSource(bus), logger: this.#logger };
+    const source = { ...(await readSpecSource(bus)), isScheduled: true };
+    const arrival = { atMs: clock.now(), source, logger: this.#logger };
     const dryRun = this.#settings.garbageCollectorDryRun || (await hasOutdatedRetention(bus, spec));
     return await settleRetention(store, spec, { ...arrival, destination, dryRun, isUnclaimed: true, signal });
   }

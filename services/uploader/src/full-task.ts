@@ -48,6 +48,8 @@ export interface FullTaskOptions extends SpoolFullOptions {
   identities?: (() => Promise<Identities | undefined>) | undefined;
   /** True for a one-off backup into a repository that another host writes to. This host's configuration is then not uploaded. */
   isGuest?: boolean | undefined;
+  /** True if the process runs only for this backup, and not on a schedule. */
+  isOneOff?: boolean | undefined;
   /** Looks for accidental deletions in the revisions that the watcher service missed, and that `catchUp` extracts from the snapshot. */
   review?: DeletionReview | undefined;
 }
@@ -186,7 +188,8 @@ async function storeFull(
   // This upload cannot be cancelled, because that would leave the snapshot in the store without its manifest.
   await store.put(manifestKey(key), encodeManifest(manifest));
   noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);
-  if (options.isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, clock, logger, signal });
+  const { isGuest, isOneOff } = options;
+  if (isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, isOneOff, clock, logger, signal });
   const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);
   return {
     summary: {

@@ -153,7 +153,8 @@ function createDeltaService(
       // `keepSpec` saves the cluster's settings in the repository. If `allowStale` is set, the settings may be temporary, because a user
       // may have set it for just one emergency backup. The full snapshot task then decides whether they are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
-      const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
+      const keep = { store, bus, lastDone, isOneOff: settings.isOnRequest, clock, logger, signal };
+      const kept = mayBeTemporary ? {} : await keepSpec(spec, keep);
       const summary = { ...outcome.summary, ...kept };
       return alarms.length === 0 ? { ...outcome, summary } : { changed: true, summary: { ...summary, alarms } };
     },
@@ -218,6 +219,7 @@ function createFullService(
           kept,
           spoolBytesMax,
           deltaObjectBytesMax,
+          isOneOff: settings.isOnRequest,
           logger,
           metrics,
           clock,

@@ -30,8 +30,13 @@ export const clusterRecordSchema = lazily(() =>
     spec: z.record(z.string(), z.unknown()).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
-    /** The NATS installation from which `spec` most recently came, and the sequence number of that configuration update. */
-    specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
+    /**
+     * The NATS installation from which `spec` most recently came, and the sequence number of that configuration update. `isScheduled` is
+     * set by a daemon or fleet, which follows the schedule in `spec`, unlike a one-off backup.
+     */
+    specSource: z
+      .object({ fleet: z.string(), sequence: countField(), isScheduled: z.boolean().exactOptional() })
+      .exactOptional(),
     /**
      * The pending retention changes. If the configuration (`spec`) shortens a retention policy without confirmation, the previous policy is
      * stored here, and stays in force from `at` to `until`. Confirming the change sets `until` to `at`, which ends that period. An entry
