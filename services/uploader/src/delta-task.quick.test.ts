@@ -1,6 +1,7 @@
 import {
   connectBus,
   ensureEventStream,
+  EventWriter,
   positionKey,
   positions,
   readEvents,
@@ -24,7 +25,7 @@ import {
 } from '@etcd-ops/core';
 import { missingServers, PATIENT, skipFor } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { cutDeltas } from './delta-cutter.ts';
 import { runDeltaTask } from './delta-task.ts';
 import { createUploaderMetrics } from './metrics.ts';
@@ -87,6 +88,25 @@ describe('delta tasks', skipFor(missingServers()), () => {
     // Running the task again changes nothing.
     expect(await runDeltaTask(deltaTask(lastSequence), fixture.taskOptions())).toMatchObject({ changed: false });
     expect(await fixture.deltas()).toEqual(expected);
+  });
+
+  it('log a new history at the first backup, but not when capture resumes in the same timeline', async () => {
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+    await writeEvents(fixture.bus, 2);
+    const { writer } = await EventWriter.open(fixture.bus, CLUSTER);
+    const start = { kind: 'start', clusterId: 7n, observedMs: 2_000, digest: null } as const;
+    await writer.publish({ ...start, timeline: 1, revision: 20, cause: 'resume' });
+    await writer.publish({ ...start, timeline: 2, revision: 30, cause: 'resume' });
+    writer.close();
+    const options = fixture.taskOptions();
+    using info = vi.spyOn(options.logger, 'info');
+    const outcome = await runDeltaTask(deltaTask((await streamFacts(fixture.bus, CLUSTER)).lastSequence), options);
+    expect(outcome.summary?.['starts']).toHaveLength(3);
+    const switches = info.mock.calls.filter(([, message]) => message === 'The repository switched to a new history');
+    expect(switches).toMatchObject([
+      [{ cause: 'first' }, expect.anything()],
+      [{ timeline: 2 }, expect.anything()],
+    ]);
   });
 
   it('of two uploaders create one set of objects', async () => {

@@ -292,7 +292,9 @@ function noteStep(
       ...(after === undefined ? {} : { after }),
       ...(compacted === undefined ? {} : { compacted }),
     });
-    logger.info({ cluster, timeline, revision, cause }, 'The repository switched to a new history');
+    if (beginsTimeline(step.start) || timeline !== (step.previous?.timeline ?? timeline)) {
+      logger.info({ cluster, timeline, revision, cause }, 'The repository switched to a new history');
+    }
     return;
   }
   if (step.kind === 'leases') {
