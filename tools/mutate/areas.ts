@@ -89,7 +89,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('packages/writer/src/failover', 'daemon-roles last-writer handover rival-watch'),
       ...inFolder(
         'packages/daemon/src/backlog',
-        'backlog-check judge-backlog drain-backlog compare-backlog discard-backlog',
+        'backlog-check judge-backlog drain-backlog compare-backlog compare-digests read-backlog discard-backlog',
       ),
       'packages/daemon/src/standby/find-lack.ts',
       ...inFolder('packages/daemon/src/run', 'private-store set-aside lasting-daemon unreadable-fence attend-fences'),

@@ -245,6 +245,7 @@ export {
   type DatabaseOutcome,
   type KeepHistory,
 } from './operations/restore/history/keep-history.ts';
+export { rowsOfFulls } from './operations/restore/rows-of-full.ts';
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
@@ -268,6 +269,7 @@ export { finishKilledRestore, isBeingRestored } from './operations/restore/finis
 export {
   chains,
   DeltaCoverage,
+  rangesOf,
   restorableRanges,
   type Gap,
   type RestorableRange,

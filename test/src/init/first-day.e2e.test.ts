@@ -77,12 +77,7 @@ test(
       daemons.use(shell.start(['snapshot', '--http', '127.0.0.1:0'])),
     );
     await untilRestorable(production.store, 'etcd', await hosts[0].keys.put('/shop/cart', 'four apples'));
-    // The first daemon was killed with a captured change, which the recovery backed up in a full snapshot. Unless the daemon had just
-    // uploaded that change, no delta confirms it, so the daemon keeps its copy and says so (docs/operations/faults.md).
-    await expectHealthy({
-      targets: [third, ...returned],
-      run: (words) => survivor.run(words),
-      justified: ['nats-set-aside'],
-    });
+    // The first daemon was killed with a captured change, which it must find in the full snapshot of the recovery.
+    await expectHealthy({ targets: [third, ...returned], run: (words) => survivor.run(words) });
   },
 );

@@ -15,7 +15,7 @@ import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { FenceFiles } from '@etcd-ops/writer';
 import { storedSite } from '@etcd-ops/writer/testing';
 import { describe, expect, test } from 'vitest';
-import { captureBacklog, captureRows, rowsOf } from '../roles/testing/backlog.ts';
+import { addFull, captureBacklog, captureRows, rowsOf } from '../roles/testing/backlog.ts';
 import { openPrivateBus } from '../run/private-store.ts';
 import { readSetAsideProblems } from '../run/set-aside.ts';
 import { BacklogCheck } from './backlog-check.ts';
@@ -27,6 +27,7 @@ const OTHER = '0'.repeat(16);
 /** The revisions 3 to 5 of the second timeline wait when the daemon starts. */
 interface Scene {
   delta?: Parameters<typeof rowsOf>;
+  full?: Parameters<typeof rowsOf>;
   /** The second at which each daemon last renewed its writer record. */
   renewed?: { own?: number; other?: number };
   isDamaged?: boolean;
@@ -36,7 +37,7 @@ interface Scene {
   later?: (Parameters<typeof rowsOf> | number)[];
 }
 
-async function startWith({ delta, renewed = { own: 1, other: 2 }, isDamaged, uploaded = 2, later = [] }: Scene) {
+async function startWith({ delta, full, renewed = { own: 1, other: 2 }, isDamaged, uploaded = 2, later = [] }: Scene) {
   await using starting = new AsyncDisposableStack();
   const { repository, spec: cluster, files } = starting.use(await storedSite());
   const options = { cluster, stateDir: dirname(files.fencePath), logger };
@@ -50,6 +51,8 @@ async function startWith({ delta, renewed = { own: 1, other: 2 }, isDamaged, upl
   if (renewed.other !== undefined) await renew(OTHER, renewed.other);
   const key = delta && (await repository.addDelta(rowsOf(...delta), { timeline: 2 }));
   if (isDamaged === true) await repository.store.put(key!, Buffer.alloc(4_096));
+  // The snapshot is compacted, so that only its digest can be compared.
+  if (full !== undefined) await addFull(repository, rowsOf(...full), { compacted: full[1] - 1 });
   const check = await BacklogCheck.open(bus, options);
   for (const step of later) await (typeof step === 'number' ? resume(bus, step) : captureRows(bus, rowsOf(...step)));
   const readFate = async (): Promise<string> => {
@@ -78,6 +81,8 @@ describe('the backlog with which a daemon starts', skipFor(missingServers()), ()
     ['a successor with other rows', 'set aside', { delta: other }],
     ['a successor with these rows', 'deleted', { delta: [3, 9] }],
     ['a successor with a part of them', 'kept', { delta: [3, 4] }],
+    ['a successor with only a full of other rows', 'set aside', { full: [2, 4, 'other'] }],
+    ['a successor with only a full of a part of them', 'kept', { full: [2, 4] }],
     ['a successor with a damaged delta', 'set aside', { delta: [3, 4], isDamaged: true }],
     ['a successor in the same second', 'set aside', { delta: other, renewed: { own: 1, other: 1 } }],
     ['other rows, and only the record of a successor', 'set aside', { delta: other, renewed: { other: 1 } }],

@@ -7,11 +7,9 @@
  */
 import { fleetId, positionKey, positions, streamFacts, type Bus } from '@etcd-ops/bus';
 import { isEtcdOpsError, listWriters, openStore, type ObjectStore } from '@etcd-ops/core';
+import { isDamage } from './compare-backlog.ts';
 import { discardBacklog, type DiscardOptions } from './discard-backlog.ts';
 import { findFirstBreak, hasWaiting, isReplaced, judgeBacklog } from './judge-backlog.ts';
-
-/** The exit code of all errors that report damaged data. */
-const EXIT_DAMAGED = 4;
 
 export class BacklogCheck {
   readonly #bus: Bus;
@@ -84,7 +82,7 @@ export class BacklogCheck {
       return end !== undefined && isReplaced(await judgeBacklog(backlog, end));
     } catch (error) {
       // A damaged delta would fail every further comparison too, and so block all uploads. Setting the backlog aside loses nothing.
-      if (isEtcdOpsError(error) && error.exitCode === EXIT_DAMAGED) return true;
+      if (isDamage(error)) return true;
       throw error;
     }
   }

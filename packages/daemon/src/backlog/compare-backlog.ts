@@ -1,15 +1,19 @@
-import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import type { Bus, ClusterSpec } from '@etcd-ops/bus';
 import {
+  isEtcdOpsError,
   lazily,
   openStore,
   openStoredDelta,
   readInventory,
-  type DeltaEntry,
+  rowsOfFulls,
   type Identities,
   type ObjectStore,
   type OpenDeltaOptions,
   type RowBlock,
+  type TimelineInventory,
 } from '@etcd-ops/core';
+import { compareDigests } from './compare-digests.ts';
+import { readRuns, rowsFrom, rowsOfRun, type Row, type Run } from './read-backlog.ts';
 
 export interface BacklogComparison {
   /**
@@ -17,77 +21,107 @@ export interface BacklogComparison {
    * recorded as uploaded.
    */
   cluster: ClusterSpec;
-  /** Loads the keys for encrypted deltas. */
+  /** Loads the keys for encrypted backups. */
   identities?: (() => Promise<Identities | undefined>) | undefined;
   signal?: AbortSignal | undefined;
 }
 
-type Row = [key: Buffer, value: Buffer];
+/**
+ * What a comparison can show, from the worst result to the best:
+ * - `differs`: the backups have other changes at one of the backlog's revisions.
+ * - `unknown`: nothing shows whether the backups contain the backlog.
+ * - `same-digest`: the backups have the backlog's revisions, and a digest shows the same changes in the last of them.
+ * - `same-rows`: the backups contain every change of the backlog, byte for byte.
+ */
+const MATCHES = ['differs', 'unknown', 'same-digest', 'same-rows'] as const;
+export type BacklogMatch = (typeof MATCHES)[number];
+
+/** A larger full snapshot is not downloaded for a comparison, because a daemon that is about to become active waits for the result. */
+const FULL_BYTES_MAX = 1024 ** 3;
+/** The exit code of all errors that report damaged data. */
+const EXIT_DAMAGED = 4;
 
 /**
- * Returns whether the stored deltas already contain every change in the backlog, byte for byte. Comparing revision numbers is not enough,
- * because a restored etcd reuses revision numbers for different changes.
- * @throws EtcdOpsError BUS_..., STORE_..., IDENTITY_MISSING, DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
+ * Compares the backlog with the backups. Comparing revision numbers is not enough, because a restored etcd reuses revision numbers for
+ * different changes. `error` is the reason why the changes themselves could not be read from the backups.
+ * @throws EtcdOpsError BUS_..., STORE_..., DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
  */
-export async function isBacklogStored(bus: Bus, options: BacklogComparison): Promise<boolean> {
-  const { signal } = options;
-  const cluster = options.cluster.name;
-  const uploaded = (await positions(bus).get(positionKey(cluster)))?.value ?? { timeline: 0, revision: 0 };
-  const facts = await streamFacts(bus, cluster);
+export async function compareBacklog(
+  bus: Bus,
+  options: BacklogComparison,
+): Promise<{ match: BacklogMatch; error?: unknown }> {
+  const { cluster, signal } = options;
+  const stream = { bus, cluster: cluster.name, signal };
+  const { runs, hasUnreadMessages } = await readRuns(stream);
   await using closing = new AsyncDisposableStack();
   const readBackups = lazily(async () => {
-    const store = closing.use(await openStore(options.cluster.store));
-    const identities = await options.identities?.();
-    return { store, identities, inventory: await readInventory(store, cluster, { signal }) };
+    const store = closing.use(await openStore(cluster.store));
+    return { store, inventory: await readInventory(store, cluster.name, { signal }) };
   });
-  let stored: { timeline: number; rows: AsyncGenerator<Row> } | undefined;
-  let hasUnreadMessages = false;
-  const events = readEvents(bus, cluster, {
-    from: facts.firstSequence,
-    to: facts.lastSequence,
-    facts,
-    onSkipped: (skipped) => void (hasUnreadMessages ||= isAlarming(skipped)),
-    ...(signal && { signal }),
-  });
-  for await (const { timeline, rows } of events) {
-    if (rows === undefined || timeline < uploaded.timeline) continue;
-    const first = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
-    if (first === rows.rowCount) continue;
-    if (stored?.timeline !== timeline) {
-      const { store, identities, inventory } = await readBackups();
-      const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
-      stored = { timeline, rows: readStoredRows(store, deltas, rows.main(first), { identities, signal }) };
-    }
-    for (const [key, value] of rowsFrom(rows, first)) {
-      const next = await stored.rows.next();
-      if (next.done === true || !next.value[0].equals(key) || !next.value[1].equals(value)) return false;
-    }
+  const found = new Set<BacklogMatch>([hasUnreadMessages ? 'unknown' : 'same-rows']);
+  let failure: { error: unknown } | undefined;
+  for (const run of runs) {
+    const { store, inventory } = await readBackups();
+    const timeline = inventory.timelines.find((one) => one.timeline === run.timeline);
+    const compare = async (): Promise<BacklogMatch | undefined> => {
+      if (timeline === undefined) return 'unknown';
+      const stored = readStoredRows(store, timeline, run, { identities: await options.identities?.(), signal });
+      return await compareRows(rowsOfRun(stream, run), stored);
+    };
+    const byRows = await compare().catch((error: unknown) => {
+      if (signal?.aborted === true) throw error;
+      failure = { error };
+      // A digest says nothing about whether a damaged backup can still be restored.
+      return isDamage(error) ? 'unknown' : undefined;
+    });
+    found.add(byRows ?? (await compareDigests(stream, run, { store, timeline: timeline!, spec: cluster })));
   }
-  return !hasUnreadMessages;
+  return { match: MATCHES.find((match) => found.has(match))!, ...failure };
+}
+
+/** Returns whether an error reports damaged data. */
+export function isDamage(error: unknown): boolean {
+  return isEtcdOpsError(error) && error.exitCode === EXIT_DAMAGED;
+}
+
+/** Returns undefined if the stored rows end too early. */
+async function compareRows(own: AsyncIterable<Row>, stored: AsyncGenerator<Row>): Promise<BacklogMatch | undefined> {
+  await using _closing = stored;
+  for await (const [key, value] of own) {
+    const next = await stored.next();
+    if (next.done === true) return undefined;
+    if (!next.value[0].equals(key) || !next.value[1].equals(value)) return 'differs';
+  }
+  return 'same-rows';
 }
 
 /**
- * Yields the key changes in the uploaded deltas, from the given revision up to the first missing revision. The deltas are sorted by their
- * first revision, and may overlap.
+ * Yields the key changes in the backups, from the first revision of the run up to the first missing revision. A full snapshot is read only
+ * for revisions that no delta has, as after `recover quorum`.
  */
 async function* readStoredRows(
   store: ObjectStore,
-  deltas: readonly DeltaEntry[],
-  revision: number,
+  { deltas, fulls }: TimelineInventory,
+  run: Run,
   options: OpenDeltaOptions,
 ): AsyncGenerator<Row> {
-  let fromRevision = revision;
-  for (const delta of deltas) {
-    if (delta.last < fromRevision) continue;
-    if (delta.first > fromRevision) return;
-    const reader = await openStoredDelta(store, delta, options);
-    for await (const block of reader.rowBlocks({ fromRevision, signal: options.signal })) {
-      yield* rowsFrom(block, block.firstRowAbove(fromRevision - 1));
-    }
-    fromRevision = delta.last + 1;
+  for (let next = run.first; ;) {
+    const fromRevision = next;
+    const delta = deltas.find(({ first, last }) => first <= fromRevision && fromRevision <= last);
+    const full = fulls.find(
+      ({ revision, manifest }) => manifest.compactRevision < fromRevision && fromRevision <= revision,
+    );
+    if (delta !== undefined) {
+      const reader = await openStoredDelta(store, delta, options);
+      yield* rowsSince(fromRevision, reader.rowBlocks({ fromRevision, signal: options.signal }));
+      next = delta.last + 1;
+    } else if (full !== undefined && full.manifest.plainBytes <= FULL_BYTES_MAX) {
+      for await (const blocks of rowsOfFulls(store, [full], options)) yield* rowsSince(fromRevision, blocks);
+      next = full.revision + 1;
+    } else return;
   }
 }
 
-function* rowsFrom(block: RowBlock, first: number): Generator<Row> {
-  for (let row = first; row < block.rowCount; row++) yield [block.key(row), block.value(row)];
+async function* rowsSince(revision: number, blocks: AsyncIterable<RowBlock> | Iterable<RowBlock>): AsyncGenerator<Row> {
+  for await (const block of blocks) yield* rowsFrom(block, revision);
 }

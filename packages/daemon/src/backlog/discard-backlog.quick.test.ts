@@ -1,8 +1,9 @@
-import fs, { cpSync, existsSync, readdirSync } from 'node:fs';
+import fs, { cpSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
 import {
   eventsStream,
+  EventWriter,
   isStreamMissing,
   lastEvent,
   positionKey,
@@ -10,16 +11,17 @@ import {
   privateStorePath,
   streamFacts,
 } from '@etcd-ops/bus';
-import { encryptBuffer } from '@etcd-ops/core';
+import { encryptBuffer, EtcdOpsError } from '@etcd-ops/core';
 import { sampleIdentities, sampleRecipients } from '@etcd-ops/core/testing';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { createLogger } from '@etcd-ops/service-kit';
-import { missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test, vi } from 'vitest';
 import { storedSite } from '@etcd-ops/writer/testing';
 import { openPrivateBus } from '../run/private-store.ts';
 import { readSetAsideProblems, setAsideEvents } from '../run/set-aside.ts';
 import { discardBacklog, discardOutdatedBacklog } from './discard-backlog.ts';
-import { captureBacklog, rowsOf } from '../roles/testing/backlog.ts';
+import { addFull, captureBacklog, captureRows, rowsOf } from '../roles/testing/backlog.ts';
 import { recallWriterId } from '../standby/writer-id.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
@@ -27,53 +29,149 @@ const logger = createLogger({ level: 'silent', name: 'test' });
 /** The revisions 3 to 5 of the second timeline were captured. */
 interface Scene {
   deltas?: ReturnType<typeof rowsOf>[];
+  full?: ReturnType<typeof rowsOf>;
+  compacted?: number;
   timeline?: number;
   uploaded?: number;
   encryption?: 'with the key' | 'without a key';
+  /** If true, no rows can be read from the backups, as on a host that has only the public key. */
+  hasOnlyDigests?: boolean;
+  isDamaged?: boolean;
 }
 
-async function siteOf({ deltas = [], timeline = 2, uploaded = 2, encryption }: Scene) {
+type Fate = 'deleted' | 'kept silently' | 'unknown' | 'differs';
+
+async function siteOf(scene: Scene) {
+  const { deltas = [], full, compacted, timeline = 2, uploaded = 2, encryption, hasOnlyDigests, isDamaged } = scene;
   const site = await storedSite();
   const { repository, spec: cluster, files } = site;
   for (const rows of deltas) {
     const key = await repository.addDelta(rows, { timeline });
+    if (isDamaged === true) {
+      const bytes = await repository.store.get(key, { bytesMax: 2 ** 20 });
+      await repository.store.put(key, bytes.fill(0, 0, 8));
+    }
     if (encryption === undefined) continue;
     const plain = await repository.store.get(key, { bytesMax: 2 ** 20 });
     await repository.store.put(`${key}.age`, await encryptBuffer(plain, await sampleRecipients(0)));
     await repository.store.delete([key]);
   }
-  const identities = async () => (encryption === 'with the key' ? await sampleIdentities(0) : undefined);
+  if (full !== undefined) await addFull(repository, full, { compacted });
+  const identities = async () => {
+    if (hasOnlyDigests === true) throw new EtcdOpsError('IDENTITY_MISSING', { message: 'No key' });
+    return encryption === 'with the key' ? await sampleIdentities(0) : undefined;
+  };
   const options = { cluster, stateDir: dirname(files.fencePath), logger, identities };
   await using own = await openPrivateBus(options);
   await captureBacklog(own.bus, cluster, { uploaded });
   const readSetAside = async () => (await readSetAsideProblems(options.stateDir)).map(({ facts }) => facts);
-  return { ...site, options, readSetAside };
+  const readFate = async (): Promise<Fate> => {
+    const [facts] = await readSetAside();
+    if (facts !== undefined) return 'differs' in facts ? 'differs' : 'unknown';
+    const names = readdirSync(dirname(privateStorePath(options.stateDir)));
+    return names.some((name) => name.includes('set-aside')) ? 'kept silently' : 'deleted';
+  };
+  return { ...site, options, readSetAside, readFate };
 }
 
 describe('a backlog that is discarded', skipFor(missingServers()), () => {
   const otherKey = rowsOf(3, 5).map((row) => (row.main === 5 ? { ...row, tombstone: true } : row));
 
-  test.for<[string, boolean, Scene]>([
-    ['a delta with these rows and more', false, { deltas: [rowsOf(2, 9)] }],
-    ['overlapping deltas with these rows', false, { deltas: [rowsOf(2, 2), rowsOf(3, 3), rowsOf(3, 4), rowsOf(4, 6)] }],
-    ['a delta for each row', false, { deltas: [rowsOf(3, 3), rowsOf(4, 4), rowsOf(5, 5)] }],
-    ['these rows encrypted, with the key', false, { deltas: [rowsOf(3, 9)], encryption: 'with the key' }],
-    ['the rows that were not uploaded before', false, { deltas: [rowsOf(4, 5)], uploaded: 3 }],
-    ['no delta, if all was uploaded before', false, { uploaded: 5 }],
-    ['these rows encrypted, without a key', true, { deltas: [rowsOf(3, 9)], encryption: 'without a key' }],
-    ['other rows at these revisions', true, { deltas: [rowsOf(3, 9, 'other')] }],
-    ['another row before an equal last one', true, { deltas: [rowsOf(3, 3), rowsOf(4, 4, 'new'), rowsOf(5, 5)] }],
-    ['a deletion in place of the last put', true, { deltas: [otherKey] }],
-    ['a gap', true, { deltas: [rowsOf(3, 3), rowsOf(5, 9)] }],
-    ['all but the last row', true, { deltas: [rowsOf(3, 4)] }],
-    ['these rows in another timeline', true, { deltas: [rowsOf(3, 9)], timeline: 1 }],
-  ])('beside %s is set aside: %s', async ([, isSetAside, scene]) => {
+  const hasOnlyDigests = true;
+
+  test.for<[string, Fate, Scene]>([
+    ['a delta with these rows and more', 'deleted', { deltas: [rowsOf(2, 9)] }],
+    [
+      'overlapping deltas with these rows',
+      'deleted',
+      { deltas: [rowsOf(2, 2), rowsOf(3, 3), rowsOf(3, 4), rowsOf(4, 6)] },
+    ],
+    ['a delta for each row', 'deleted', { deltas: [rowsOf(3, 3), rowsOf(4, 4), rowsOf(5, 5)] }],
+    ['these rows encrypted, with the key', 'deleted', { deltas: [rowsOf(3, 9)], encryption: 'with the key' }],
+    ['the rows that were not uploaded before', 'deleted', { deltas: [rowsOf(4, 5)], uploaded: 3 }],
+    ['no delta, if all was uploaded before', 'deleted', { uploaded: 5 }],
+    ['these rows encrypted, without a key', 'unknown', { deltas: [rowsOf(3, 9)], encryption: 'without a key' }],
+    ['other rows at these revisions', 'differs', { deltas: [rowsOf(3, 9, 'other')] }],
+    ['another row before an equal last one', 'differs', { deltas: [rowsOf(3, 3), rowsOf(4, 4, 'new'), rowsOf(5, 5)] }],
+    ['a deletion in place of the last put', 'differs', { deltas: [otherKey] }],
+    ['a gap', 'unknown', { deltas: [rowsOf(3, 3), rowsOf(5, 9)] }],
+    ['a gap before the digest of the last row', 'unknown', { deltas: [rowsOf(3, 3), rowsOf(5, 5)] }],
+    ['all but the last row', 'unknown', { deltas: [rowsOf(3, 4)] }],
+    ['these rows in another timeline', 'unknown', { deltas: [rowsOf(3, 9)], timeline: 1 }],
+    ['a damaged delta with the digest of the last row', 'unknown', { deltas: [rowsOf(3, 5)], isDamaged: true }],
+    ['a full with these rows and more', 'deleted', { full: rowsOf(2, 9), compacted: 2 }],
+    ['a full with the first row, and a delta with the rest', 'deleted', { full: rowsOf(2, 3), deltas: [rowsOf(4, 9)] }],
+    ['a full with other rows', 'differs', { full: rowsOf(2, 9, 'other') }],
+    ['a full that was compacted at the first row', 'unknown', { full: rowsOf(3, 9), compacted: 3 }],
+    ['a full with only the digest of the last row', 'unknown', { full: rowsOf(4, 5), compacted: 4 }],
+    ['a full that was compacted at the last row', 'unknown', { full: rowsOf(5, 5), compacted: 5 }],
+    ['a full with the digest, compacted at the first row', 'kept silently', { full: rowsOf(3, 5), compacted: 3 }],
+    [
+      'the digest of a delta with the last row',
+      'kept silently',
+      { deltas: [rowsOf(3, 5), rowsOf(6, 9)], hasOnlyDigests },
+    ],
+    ['the digest of a full with the last row', 'kept silently', { full: rowsOf(2, 5), hasOnlyDigests }],
+    ['the digest of an earlier row', 'unknown', { deltas: [rowsOf(3, 4), rowsOf(5, 9)], hasOnlyDigests }],
+    ['another digest in a delta', 'differs', { deltas: [rowsOf(3, 3, 'other'), rowsOf(4, 9)], hasOnlyDigests }],
+    ['another digest in a full', 'differs', { full: rowsOf(2, 5, 'other'), hasOnlyDigests }],
+  ])('beside %s is: %s', async ([, fate, scene]) => {
     await using site = await siteOf(scene);
     await using own = await openPrivateBus(site.options);
     await discardBacklog(own.bus, site.options);
     await expect(streamFacts(own.bus, 'test')).rejects.toSatisfy(isStreamMissing);
     await discardBacklog(own.bus, site.options);
-    expect(await site.readSetAside()).toMatchObject(isSetAside ? [{ isBacklog: true }] : []);
+    expect(await site.readFate()).toBe(fate);
+  });
+
+  test.for<[string, Fate, { etcd: string; stored: string }]>([
+    ['has these rows', 'kept silently', { etcd: 'own', stored: 'own' }],
+    ['has other rows', 'differs', { etcd: 'other', stored: 'other' }],
+    ['has these rows, unlike the backups', 'unknown', { etcd: 'own', stored: 'other' }],
+  ])('without a digest of its last row, beside an etcd that %s, is: %s', async ([, fate, values], { signal }) => {
+    await using site = await siteOf({ hasOnlyDigests });
+    await using etcd = await startEtcd();
+    using keys = new EtcdKeys({ endpoints: etcd.endpoints }, { signal });
+    for (let revision = 2; revision <= 9; revision++) {
+      await keys.write([], [{ key: Buffer.from('a'), value: Buffer.from(values.etcd), lease: 0n }]);
+    }
+    const clusterId = (await keys.readTogether([])).clusterId.toString(16);
+    await addFull(site.repository, rowsOf(2, 9, values.stored), { clusterId });
+    await using own = await openPrivateBus(site.options);
+    await discardBacklog(own.bus, { ...site.options, cluster: { ...site.spec, endpoints: etcd.endpoints } });
+    expect(await site.readFate()).toBe(fate);
+  });
+
+  test.for<[Fate, string]>([
+    ['deleted', 'own'],
+    ['differs', 'other'],
+  ])('is %s if it has resumed from the backups after rows with the value %s', async ([fate, value]) => {
+    await using site = await siteOf({ deltas: [rowsOf(3, 9, value), rowsOf(10, 12)] });
+    await using own = await openPrivateBus(site.options);
+    const { writer } = await EventWriter.open(own.bus, 'test');
+    const start = { timeline: 2, clusterId: 1n, observedMs: 1, digest: null, revision: 9 };
+    await writer.publish({ ...start, kind: 'start', cause: 'resume' });
+    await captureRows(own.bus, rowsOf(10, 12));
+    await discardBacklog(own.bus, site.options);
+    expect(await site.readFate()).toBe(fate);
+  });
+
+  test('is reported by the worst of its directories, also by one of version 0.10', async () => {
+    await using site = await siteOf({});
+    const add = async (ending: string, ageMs: number) => {
+      const path = `${privateStorePath(site.options.stateDir)}.set-aside-${Date.now() - ageMs}${ending}`;
+      mkdirSync(path);
+      return { path, reported: await site.readSetAside() };
+    };
+    expect((await add('-stored-backlog', 0)).reported).toEqual([]);
+    for (const [ending, ageMs, facts] of [
+      ['', 1_000, {}],
+      ['-backlog', 2_000, { isBacklog: true }],
+      ['-differing-backlog', 3_000, { isBacklog: true, differs: true }],
+    ] as const) {
+      const { path, reported } = await add(ending, ageMs);
+      expect(reported).toEqual([{ host: expect.any(String), path, ...facts }]);
+    }
   });
 
   test.for([
@@ -102,7 +200,7 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     restoring.defer(syncBuiltinESMExports);
     restoring.use(vi.spyOn(fs.promises, 'link').mockRejectedValue(new Error('EPERM')));
     syncBuiltinESMExports();
-    const path = await setAsideEvents(site.options.stateDir, 'test');
+    const path = await setAsideEvents(site.options.stateDir, 'test', 'unknown');
     expect(readdirSync(path, { recursive: true })).toContainEqual(expect.stringMatching(/1\.blk$/));
   });
 

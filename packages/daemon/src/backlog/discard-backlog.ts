@@ -3,13 +3,14 @@
  * event stream that holds a backlog.
  *
  * The stream may contain the only copy of writes that etcd has acknowledged. So the changes in the stream are deleted only if the backups
- * contain the same changes. In every other case, the changes are moved to a separate directory ("set aside").
+ * contain the same changes, byte for byte. In every other case, the changes are moved to a separate directory ("set aside"). A matching
+ * digest covers only one revision, so it is enough to omit the warning, but not to delete the changes.
  */
 import { isStreamMissing, positionKey, positions, removeEventStream, type Bus } from '@etcd-ops/bus';
 import type { Logger } from '@etcd-ops/service-kit';
 import { FenceFiles } from '@etcd-ops/writer';
 import { setAsideEvents } from '../run/set-aside.ts';
-import { isBacklogStored, type BacklogComparison } from './compare-backlog.ts';
+import { compareBacklog, type BacklogComparison } from './compare-backlog.ts';
 
 export interface DiscardOptions extends BacklogComparison {
   stateDir: string;
@@ -26,16 +27,18 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
   const cluster = options.cluster.name;
   // A host that cannot tell whether it is fenced discards nothing, so this read is made only for its error.
   await new FenceFiles(stateDir, options.cluster).readFencing();
-  const found = await isBacklogStored(bus, options).then(
-    (isStored) => (isStored ? undefined : {}),
-    (error: unknown) => {
-      if (signal?.aborted === true) throw error;
-      return isStreamMissing(error) ? undefined : { error };
-    },
-  );
-  if (found !== undefined) {
-    const path = await setAsideEvents(stateDir, cluster);
-    logger.warn({ cluster, path, ...found }, 'Set aside captured changes that were not found in the backups');
+  const { match, ...failure } = await compareBacklog(bus, options).catch((error: unknown) => {
+    if (signal?.aborted === true) throw error;
+    return { match: isStreamMissing(error) ? ('same-rows' as const) : ('unknown' as const), error };
+  });
+  if (match !== 'same-rows') {
+    const path = await setAsideEvents(stateDir, cluster, match);
+    if (match === 'same-digest') {
+      logger.info({ cluster, path }, 'Set aside captured changes that are already in the backups');
+    } else {
+      const facts = { cluster, path, comparison: match, ...failure };
+      logger.warn(facts, 'Set aside captured changes that were not found in the backups');
+    }
   }
   await removeEventStream(bus, cluster);
   await positions(bus).delete(positionKey(cluster));

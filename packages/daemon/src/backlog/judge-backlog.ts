@@ -1,21 +1,7 @@
-import {
-  isStreamMissing,
-  lastEvent,
-  positionKey,
-  positions,
-  readEvents,
-  streamFacts,
-  type Bus,
-  type EventRead,
-} from '@etcd-ops/bus';
-import {
-  digestFits,
-  readDeltaEnd,
-  readInventory,
-  restorableRanges,
-  RevisionDigest,
-  type ObjectStore,
-} from '@etcd-ops/core';
+import { isStreamMissing, lastEvent, positionKey, positions, streamFacts, type Bus } from '@etcd-ops/bus';
+import { readInventory, restorableRanges, type ObjectStore } from '@etcd-ops/core';
+import { checkRecordedDigests } from './compare-digests.ts';
+import { readStream } from './read-backlog.ts';
 
 /**
  * How a daemon's backlog (captured changes that are not uploaded yet) relates to the backups. Another host may have written to the backups
@@ -73,16 +59,18 @@ export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise
   const inventory = await readInventory(store, cluster, { signal });
   const ranges = restorableRanges(inventory);
   const base = ranges.find((range) => range.timeline === timeline && range.from <= revision && revision <= range.to);
-  if (base === undefined) return 'unknown';
-  if (base.to >= end.last) return 'covered';
-  const { deltas } = inventory.timelines.find((one) => one.timeline === timeline)!;
-  const overlapping = deltas.filter(({ first, last }) => last > revision && first <= end.last);
-  if (overlapping.length > 0) {
-    const delta = overlapping.findLast(({ last }) => last <= end.last);
-    const digest = delta && (await digestInStream(backlog, delta.last));
-    if (delta === undefined || digest === undefined) return 'unknown';
-    if (!digestFits((await readDeltaEnd(store, delta, signal)).lastRevisionDigest, digest)) return 'contradicts';
-  }
+  if (base !== undefined && base.to >= end.last) return 'covered';
+  const stored = inventory.timelines.find((one) => one.timeline === timeline);
+  if (stored === undefined) return 'unknown';
+  const checked = await checkRecordedDigests(
+    backlog,
+    { timeline, first: revision + 1, last: end.last },
+    { store, timeline: stored },
+  );
+  if (checked === 'differs') return 'contradicts';
+  const isOverlapped = stored.deltas.some(({ first, last }) => last > revision && first <= end.last);
+  if (base === undefined || (isOverlapped && !stored.deltas.some(({ last }) => checked.includes(last))))
+    return 'unknown';
   const newest = ranges.at(-1)!;
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';
 }
@@ -106,22 +94,5 @@ async function readPosition(backlog: Backlog): Promise<{ timeline: number; revis
   const recorded = await positions(backlog.bus).get(positionKey(backlog.cluster));
   if (recorded !== undefined) return recorded.value;
   for await (const event of readStream(backlog)) return event.kind === 'start' ? event : undefined;
-  return undefined;
-}
-
-async function* readStream({ bus, cluster, signal }: Backlog): AsyncGenerator<EventRead> {
-  const facts = await streamFacts(bus, cluster);
-  yield* readEvents(bus, cluster, { from: facts.firstSequence, to: facts.lastSequence, facts, signal });
-}
-
-async function digestInStream(backlog: Backlog, revision: number): Promise<string | undefined> {
-  for await (const event of readStream(backlog)) {
-    if (event.kind !== 'rows' || event.rows === undefined || event.last < revision) continue;
-    const [rows, digest] = [event.rows, new RevisionDigest()];
-    for (let row = rows.firstRowAbove(revision - 1); row < rows.firstRowAbove(revision); row++) {
-      digest.update(rows.key(row), rows.value(row));
-    }
-    return digest.rowCount === 0 ? undefined : digest.hex();
-  }
   return undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * Manages the directories with NATS data that has been set aside. The daemon no longer uses this data, but never deletes it. The
  * directories are next to the data directory of the private NATS. Each contains either a whole data directory that was unusable, or the
- * event stream of one cluster whose changes were not found in the backups.
+ * event stream of one cluster whose changes were not found byte for byte in the backups.
  */
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -11,7 +11,8 @@ import { eventsStream, privateStorePath, STREAMS_FOLDER } from '@etcd-ops/bus';
 import { isWithin, makeDirectories, syncDirectory } from '@etcd-ops/core';
 
 const SET_ASIDE = '.set-aside-';
-const OF_BACKLOG = '-backlog';
+/** How the name of a backlog's directory ends, by the result of its comparison with the backups. Version 0.10 wrote only `-backlog`. */
+const ENDINGS = { unknown: '-backlog', differs: '-differing-backlog', 'same-digest': '-stored-backlog' };
 const REPORT_MS = 86_400_000;
 /**
  * The files of a stream that are preserved. nats-server can rebuild a stream from its settings and its blocks of messages (`recoverMsgs` in
@@ -30,8 +31,8 @@ export function setAsidePath(stateDir: string): string {
  * Preserves the files of a cluster's event stream in a new directory that `inspect` can read, and returns its path. It uses hard links,
  * which take no additional space on a disk that etcd may share. The links survive the deletion of the stream, which only unlinks its files.
  */
-export async function setAsideEvents(stateDir: string, cluster: string): Promise<string> {
-  const path = setAsidePath(stateDir) + OF_BACKLOG;
+export async function setAsideEvents(stateDir: string, cluster: string, match: keyof typeof ENDINGS): Promise<string> {
+  const path = setAsidePath(stateDir) + ENDINGS[match];
   for (const { folder, name } of STREAM_FILES) {
     const inStore = join(STREAMS_FOLDER, eventsStream(cluster), folder);
     const [from, to] = [join(privateStorePath(stateDir), inStore), join(path, inStore)];
@@ -47,18 +48,21 @@ export async function setAsideEvents(stateDir: string, cluster: string): Promise
 
 /**
  * Reports a problem if the daemon has moved NATS data that it cannot use to a separate directory ("set it aside"). The problem is reported
- * for one day, or until the user deletes the data. If both an event stream and a whole data directory were set aside, the event stream is
- * reported.
+ * for one day, or until the user deletes the data. An event stream that differs from the backups is reported first, then one that could not
+ * be compared, and then a whole data directory.
  */
 export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const store = privateStorePath(stateDir);
   const prefix = basename(store) + SET_ASIDE;
   const names = (await readdir(dirname(store)).catch(() => []))
     .filter((name) => name.startsWith(prefix) && nowMs - Number.parseInt(name.slice(prefix.length), 10) < REPORT_MS)
+    .filter((name) => !name.endsWith(ENDINGS['same-digest']))
     .toSorted();
-  const backlog = names.findLast((name) => name.endsWith(OF_BACKLOG));
+  const differing = names.findLast((name) => name.endsWith(ENDINGS.differs));
+  const backlog = differing ?? names.findLast((name) => name.endsWith(ENDINGS.unknown));
   const name = backlog ?? names.at(-1);
   if (name === undefined) return [];
   const facts = { host: hostname(), path: join(dirname(store), name) };
-  return [{ id: 'nats-set-aside', facts: backlog === undefined ? facts : { ...facts, isBacklog: true } }];
+  const kind = { ...(backlog !== undefined && { isBacklog: true }), ...(differing !== undefined && { differs: true }) };
+  return [{ id: 'nats-set-aside', facts: { ...facts, ...kind } }];
 }

@@ -12,6 +12,8 @@ interface DiskFacts {
 interface SetAsideFacts extends Omit<DiskFacts, 'freeBytes'> {
   /** True if the directory holds captured changes that were not found in the backups. False if it holds unusable NATS data. */
   isBacklog?: boolean;
+  /** True if the backups are known to have other changes at the same revisions. */
+  differs?: boolean;
 }
 
 function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
@@ -30,15 +32,29 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
   };
 }
 
-function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
+function describeDifferingBacklog({ host, path }: SetAsideFacts): ProblemTexts {
   return {
     message: {
-      en: `Changes captured on ${host} were not found in the backups, or could not be compared with the backups, so they were moved to ${path}.`,
-      zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
+      en: `Changes captured on ${host} are not in the backups, which have different changes at the same revisions. They were moved to ${path}.`,
+      zh: `主机 ${host} 捕获的变更不在备份中：备份在相同的 revision 上是另外的变更。这些变更已移至 ${path}。`,
     },
     advice: {
-      en: `If etcd has been restored since then, that directory may hold the only copy of those changes. Otherwise, the daemon captures the changes from etcd again, so delete the directory if no revisions are missing from the backups after that. To list the keys and values, run on ${host}:`,
-      zh: `若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。要列出其中的 key 和 value，请在 ${host} 上运行：`,
+      en: `etcd was probably restored without these changes, so that directory may hold their only copy. Write those that you still need to etcd, and then delete the directory. To list the keys and values, run on ${host}:`,
+      zh: `etcd 很可能在恢复时丢失了这些变更，该目录可能是它们的唯一副本。请把仍然需要的内容写回 etcd，然后删除该目录。要列出其中的 key 和 value，请在 ${host} 上运行：`,
+    },
+    command: ['inspect', path],
+  };
+}
+
+function describeUncomparedBacklog({ host, path }: SetAsideFacts): ProblemTexts {
+  return {
+    message: {
+      en: `It is unknown whether the backups contain the last changes captured on ${host}, so these changes are kept in ${path}.`,
+      zh: `无法确定备份是否包含主机 ${host} 最后捕获的变更，因此这些变更保留在 ${path} 中。`,
+    },
+    advice: {
+      en: `If etcd has not been restored since then, or still has these changes, delete the directory once no revisions are missing from the backups. Otherwise, it may hold their only copy. To list the keys and values, run on ${host}:`,
+      zh: `若 etcd 此后未被恢复过，或仍有这些变更，请在确认备份没有新的缺口后删除该目录；否则该目录可能是它们的唯一副本。要列出其中的 key 和 value，请在 ${host} 上运行：`,
     },
     command: ['inspect', path],
   };
@@ -66,7 +82,10 @@ export const DISK_PROBLEMS = {
   'nats-set-aside': problemKind<SetAsideFacts>({
     severity: 'warning',
     page: 'faults.md#changes-that-are-set-aside',
-    describe: (facts) => (facts.isBacklog === true ? describeSetAsideBacklog(facts) : describeSetAsideStore(facts)),
+    describe: (facts) => {
+      if (facts.isBacklog !== true) return describeSetAsideStore(facts);
+      return facts.differs === true ? describeDifferingBacklog(facts) : describeUncomparedBacklog(facts);
+    },
   }),
 
   'disk-full': problemKind<DiskFacts>({

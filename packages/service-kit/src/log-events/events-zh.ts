@@ -38,6 +38,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'member-disk-unknown': '无法测量本机某个成员的磁盘',
   'uploads-held': '本机是最后写入仓库的主机；继续捕获，暂缓上传',
   'backlog-failed': '无法上传本机待上传的变更',
+  'backlog-matches': '已捕获的变更已在备份中，已将其移到一旁',
   'backlog-contradicts': '在备份中找不到已捕获的变更，已将其移到一旁',
   yielding: '本机无法捕获变更，将故障转移到能够捕获的备用守护进程',
   'nats-set-aside': '私有 NATS 服务器的数据无法使用，已移到一旁',

@@ -203,10 +203,16 @@ export const PROCESS_EVENTS = {
     'Could not store the changes that wait here',
     'The changes that this host had captured earlier (its backlog) could not be uploaded. The daemon keeps retrying.',
   ],
+  'backlog-matches': [
+    'info',
+    'Set aside captured changes that are already in the backups',
+    'A digest shows that the backups contain these changes, so you can delete the directory that the field `path` names.',
+    'changes-that-are-set-aside',
+  ],
   'backlog-contradicts': [
     'warn',
     'Set aside captured changes that were not found in the backups',
-    'The changes are kept in the directory that the field `path` names, and `etcd-ops inspect` lists them. The usual cause is that etcd was restored, or that this host was cloned or reverted. If the line has an `error`, the changes could not be compared with the backups.',
+    'The changes are kept in the directory that the field `path` names, and `etcd-ops inspect` lists them. If `comparison` is `differs`, etcd was probably restored, or this host was cloned or reverted. If it is `unknown`, the backups may contain the changes.',
     'changes-that-are-set-aside',
   ],
   yielding: [

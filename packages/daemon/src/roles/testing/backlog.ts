@@ -1,12 +1,24 @@
 import { EventWriter, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { RowBlockBuilder } from '@etcd-ops/core';
-import { rowsOfHistory } from '@etcd-ops/core/testing';
+import { rowsOfHistory, writeModelStore, type TestRepository } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
 import { applyClusters } from '../../run/apply-clusters.ts';
 
 /** Returns a put of one key for each of these revisions. */
 export function rowsOf(first: number, last: number, value = 'own') {
   const history = Array.from({ length: last - 1 }, () => [{ key: 'a', value: Buffer.from(value) }]);
   return rowsOfHistory(history).filter(({ main }) => main >= first);
+}
+
+/** Stores a full snapshot of the second timeline. */
+export async function addFull(
+  repository: TestRepository,
+  rows: ReturnType<typeof rowsOf>,
+  { compacted, clusterId = '1' }: { compacted?: number | undefined; clusterId?: string } = {},
+): Promise<string> {
+  await using dir = tempDir();
+  writeModelStore(dir.file('db'), rows, compacted === undefined ? {} : { scheduled: compacted, finished: compacted });
+  return await repository.addFull(dir.file('db'), { timeline: 2, manifest: { clusterId } });
 }
 
 /** Registers a cluster, and captures its revisions 3 to 5 in two frames. Those up to `uploaded` are recorded as stored, unless it is 0. */

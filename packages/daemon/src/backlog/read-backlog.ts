@@ -1,0 +1,74 @@
+/** Reads a daemon's backlog from its event stream, for the comparisons with the backups. */
+import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus, type EventRead } from '@etcd-ops/bus';
+import { RevisionDigest, type RowBlock } from '@etcd-ops/core';
+
+export interface Stream {
+  bus: Bus;
+  cluster: string;
+  signal?: AbortSignal | undefined;
+}
+
+/** Consecutive revisions that were captured without a `start` event between them, and so come from one history of etcd. */
+export interface Run {
+  timeline: number;
+  first: number;
+  last: number;
+  /** The stream sequence of the run's first message. An earlier run may have the same revisions. */
+  sequence?: number;
+}
+
+export type Row = [key: Buffer, value: Buffer];
+
+export async function* readStream({ bus, cluster, signal }: Stream, onUnread?: () => void): AsyncGenerator<EventRead> {
+  const facts = await streamFacts(bus, cluster);
+  yield* readEvents(bus, cluster, {
+    from: facts.firstSequence,
+    to: facts.lastSequence,
+    facts,
+    onSkipped: (skipped) => {
+      if (isAlarming(skipped)) onUnread?.();
+    },
+    ...(signal && { signal }),
+  });
+}
+
+/** Returns the revisions that are not recorded as uploaded, and whether the stream also has messages that cannot be read. */
+export async function readRuns(stream: Stream): Promise<{ runs: Run[]; hasUnreadMessages: boolean }> {
+  const uploaded = (await positions(stream.bus).get(positionKey(stream.cluster)))?.value ?? {
+    timeline: 0,
+    revision: 0,
+  };
+  const runs: Run[] = [];
+  let run: Run | undefined;
+  let hasUnreadMessages = false;
+  for await (const { timeline, sequence, rows } of readStream(stream, () => (hasUnreadMessages = true))) {
+    // A `start` event has no rows.
+    if (rows === undefined) run = undefined;
+    if (rows === undefined || timeline < uploaded.timeline) continue;
+    const row = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
+    if (row === rows.rowCount) continue;
+    if (run === undefined) runs.push((run = { timeline, first: rows.main(row), last: 0, sequence }));
+    run.last = rows.main(rows.rowCount - 1);
+  }
+  return { runs, hasUnreadMessages };
+}
+
+export async function* rowsOfRun(stream: Stream, run: Run): AsyncGenerator<Row> {
+  for await (const event of readStream(stream)) {
+    if (event.kind !== 'rows' || event.timeline !== run.timeline || event.sequence < (run.sequence ?? 0)) continue;
+    yield* rowsFrom(event.rows!, run.first, run.last);
+    if (event.last >= run.last) return;
+  }
+}
+
+/** Returns the digest of one revision in the run, or undefined if the stream does not have that revision. */
+export async function digestInRun(stream: Stream, run: Run, revision: number): Promise<string | undefined> {
+  const digest = new RevisionDigest();
+  for await (const row of rowsOfRun(stream, { ...run, first: revision, last: revision })) digest.update(...row);
+  return digest.rowCount === 0 ? undefined : digest.hex();
+}
+
+export function* rowsFrom(block: RowBlock, first: number, last = Number.MAX_SAFE_INTEGER): Generator<Row> {
+  const end = block.firstRowAbove(last);
+  for (let row = block.firstRowAbove(first - 1); row < end; row++) yield [block.key(row), block.value(row)];
+}
