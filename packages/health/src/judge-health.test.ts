@@ -304,6 +304,19 @@ test('the alarm of the daemon before a takeover stays open by its pin', () => {
   expect(judgeHealth({ report }, { nowMs: NOW })).toEqual([problems[0]]);
 });
 
+test.for([
+  [900, [], 0],
+  [900, ['own'], 1],
+  [30, [], 1],
+] as const)('an own alarm of %i s ago, with the open pins %j, is reported %i times', ([seconds, pins, count]) => {
+  const alarm = { id: '7', at: ago(seconds), pin: 'own' } as DeletionAlarm;
+  const report = { ...FINE, watchedSince: ago(60), deletions: { open: 1, newest: alarm } } as ClusterReport;
+  const newestFull = { key: 'full', revision: 1, bytes: 1, timeMs: NOW, clusterId: '1' };
+  const alarmPins = pins.map((pin) => ({ id: '7', at: alarm.at, pin, pinnedUntil: ago(-60) }));
+  const backups = { gaps: [], damaged: [], lost: [], future: [], refusedDeletions: 0, newestFull, alarmPins };
+  expect(judgeHealth({ report, backups }, { nowMs: NOW }).filter(({ id }) => id === 'deletion')).toHaveLength(count);
+});
+
 test('a command that cannot read the store still shows what the services found there', () => {
   const report = { ...FINE, repository: { at: ago(0), problems: [{ id: 'gap', facts: {} }] } };
   const backups = new EtcdOpsError('STORE_DENIED', { message: 'no' });

@@ -9,6 +9,7 @@ import { NATS_NODE_MS, type AgeLimits } from './health-limits.ts';
 import { isReadingSuperseded, judgeInvariants, unexplained } from './invariants.ts';
 import { judgeMembers } from './members/judge-members.ts';
 import { currentEtcd, hasFullSinceReading, judgeReport } from './report/judge-report.ts';
+import type { BackupFacts } from './backups/backup-facts.ts';
 import { judgeProofs, judgeRepository, type LiveHead } from './backups/judge-repository.ts';
 import { judgeUpkeep } from './report/judge-upkeep.ts';
 import { accessFailureOf } from './members/require-facts.ts';
@@ -174,7 +175,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   const stored = judgeRepository(backups, { ...options, live: members && liveHead(members) });
   if (report === undefined) return [...running, ...stored];
   // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
-  const others = running.filter(({ id }) => id !== 'first-backup');
+  const others = running.filter((one) => one.id !== 'first-backup' && !wasUndoneElsewhere(one, report, backups));
   const isGone = others.some(({ id }) => id === 'repository-gone');
   if (isGone && backups.newestFull === undefined) return others;
   if (backups.newestFull === undefined && report.last['full']?.ok !== true) {
@@ -196,6 +197,17 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   // Keep the problems that only the services can detect. They know their most recent upload, and the content of their recipients files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
+}
+
+/** Returns whether the repository shows that a deletion alarm has ended, which the services may have missed while another daemon was active. */
+function wasUndoneElsewhere(
+  problem: HealthProblem,
+  { watchedSince = '' }: ClusterReport,
+  { alarmPins }: BackupFacts,
+): boolean {
+  if (problem.id !== 'deletion' || problem.facts.pin === undefined) return false;
+  const isEarlier = Date.parse(problem.since ?? '') < Date.parse(watchedSince);
+  return isEarlier && !alarmPins.some(({ pin }) => pin === problem.facts.pin);
 }
 
 function problemsOfReading({ repository }: ClusterReport): HealthProblem[] {

@@ -1,5 +1,6 @@
 import { workingFor } from '@etcd-ops/core';
 import { describeMoment } from '../reads/restorers.ts';
+import { endAlarmsAfter } from '../undelete/end-alarms.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { requestFields } from '../undelete/undelete-request.ts';
 import type { ApprovedRequest, HeldPlan, RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
@@ -18,7 +19,7 @@ import {
   type LocalRollbackContext,
   type RollbackRequest,
 } from './rollback-request.ts';
-import type { RollbackResult } from './rollback-result.ts';
+import { rollbackFailure, type RollbackResult } from './rollback-result.ts';
 import { assertAllowed, writeChanges } from './write-changes.ts';
 
 type InProcessContext = (LocalRollbackContext & { cluster: TargetCluster }) | ApiRollbackContext;
@@ -65,7 +66,12 @@ export async function applyRollback(
   plan: RollbackPlan | ApprovedRequest<RollbackRequest>,
   context: RollbackContext,
 ): Promise<RollbackPlan> {
-  return await workingFor('repair', () => SEQUENCE.apply(plan, context));
+  const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
+  const { result } = applied;
+  if ('cluster' in context && result.written !== undefined && rollbackFailure(result) === undefined) {
+    await endAlarmsAfter({ written: result.changes, leftOut: result.leftOut }, context.backups, context.cluster);
+  }
+  return applied;
 }
 
 /**

@@ -24,7 +24,15 @@
  * - A volume is *kept* while its policy is set to Retain, with its original policy recorded in an annotation.
  * - A *confirmation* is a token that identifies a plan between two processes.
  */
-export { applyUndelete, planUndelete, prepareUndelete, type UndeleteContext, type UndeleteTarget } from './undelete.ts';
+export { endAlarm, openAlarms } from './end-alarms.ts';
+export {
+  applyUndelete,
+  endUndeletedAlarms,
+  planUndelete,
+  prepareUndelete,
+  type UndeleteContext,
+  type UndeleteTarget,
+} from './undelete.ts';
 export type { UndoPlan } from './undo-plan.ts';
 export { namesMoment, requestFields, type UndeleteRequest } from './undelete-request.ts';
 export {

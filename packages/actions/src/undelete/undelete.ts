@@ -6,10 +6,11 @@ import { applyThroughApi, planThroughApi } from './api-server/undelete-through-a
 import { undeleteOverNats } from './ask-restorers.ts';
 import { chooseKeys } from './choose-keys.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
-import { endAlarm } from './end-alarm.ts';
+import { endAlarmsAfter, wholeDeletionOf } from './end-alarms.ts';
 import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
 import { withLaterFacts } from './later-facts.ts';
+import { undeleteFailure } from './missing-keys.ts';
 import { assertHasKeys, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
@@ -80,11 +81,21 @@ export async function applyUndelete(
   context: UndeleteContext,
 ): Promise<UndeletePlan> {
   const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
-  // Resolve the mass-deletion alarm only if the keys were written directly to etcd. An API server may belong to another cluster.
-  if ('target' in context && context.target.kind === 'etcd' && 'repository' in context.backups) {
-    await endAlarm(applied, context.backups);
-  }
+  await endUndeletedAlarms(applied, context);
   return applied;
+}
+
+/**
+ * Ends the deletion alarms whose keys exist again after a successful undelete. `applyUndelete` does this by itself, so call it only for a
+ * plan that has nothing to write. It does nothing for an API server, which may belong to another cluster.
+ */
+export async function endUndeletedAlarms({ request, result }: UndeletePlan, context: UndeleteContext): Promise<void> {
+  if (!('target' in context) || context.target.kind !== 'etcd' || !('repository' in context.backups)) return;
+  if (undeleteFailure(result) !== undefined || request.atOnce === true) return;
+  const written = result.written === undefined ? [] : result.returns;
+  if (written.length < result.returns.length) return;
+  const repair = { written, leftOut: result.leftOut, whole: wholeDeletionOf(request) };
+  await endAlarmsAfter(repair, context.backups, context.target.cluster);
 }
 
 async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<Held> {

@@ -32,6 +32,8 @@ interface Steps<Request, Result> {
   /** Asks the user, and returns the request with the permissions that were given. */
   confirm: (result: Result) => Promise<Request>;
   apply: (plan: UndoPlan<Request, Result>) => Promise<Result>;
+  /** Called instead of `apply` if the plan has nothing to write, except with --plan. */
+  skip?: (plan: UndoPlan<Request, Result>) => Promise<void>;
   renderOutcome: (result: Result, style: ReportStyle) => string;
   failure: (result: Result) => Error | undefined;
 }
@@ -72,7 +74,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
       await steps.apply({ ...plan, request: { ...(await steps.confirm(result)), ...permissions } }).catch(explain),
     );
     if (options.output === 'table') emitText(steps.renderOutcome(result, style));
-  }
+  } else if (!options.plan) await steps.skip?.(plan);
   if (options.output === 'json') emitJson(result);
   const failure = options.plan ? undefined : steps.failure(result);
   if (failure !== undefined) throw failure;

@@ -2,6 +2,7 @@ import {
   applyUndelete,
   assertNoKubeTarget,
   assertWritable,
+  endUndeletedAlarms,
   prepareUndelete,
   readManifests,
   TargetCluster,
@@ -71,6 +72,7 @@ async function undelete(
     hasWork: ({ returns }) => returns.length > 0,
     confirm: (result) => askToWrite(result, target, run),
     apply: async (plan) => (await applyUndelete(plan, context)).result,
+    skip: (plan) => endUndeletedAlarms(plan, context),
     renderOutcome,
     failure: undeleteFailure,
   });

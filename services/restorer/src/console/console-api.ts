@@ -84,7 +84,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   const alarms = new OpenAlarms(async (cluster) => {
     const store = await context.openStore(specOf(context, cluster).store);
     const { pins } = await readRetentionRecords(store, cluster, { signal: responseTimeout(PINS_TIMEOUT_MS) });
-    return pins.map(({ record }) => record.id);
+    return pins.map(({ record }) => record);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
   // Inspect the repository right after a change of the spec, because the inspection is what records a changed retention policy. Otherwise,

@@ -27,7 +27,7 @@ function watchOf(...alarms: DeletionAlarm[]): DeletionWatch {
 
 test('an alarm is open until its keys are back or its pin ends, also in a later timeline', async () => {
   let pins = ['pin-shop', 'pin-pay', 'pin-back', 'pin-expired'];
-  const alarms = new OpenAlarms(async () => pins);
+  const alarms = new OpenAlarms(async () => pins.map((id) => ({ id })));
   const watch = watchOf(
     alarmOf('shop', { timeline: 1 }),
     alarmOf('pay'),
@@ -57,11 +57,21 @@ test('an alarm stays open while its store fails, and a sum of deletions has no i
   expect(open?.newest).not.toHaveProperty('id');
 });
 
+test.for([
+  ['after', '2026-12-20T03:05:00.000Z', ['pay']],
+  ['before', '2026-12-20T02:00:00.000Z', ['pay', 'shop']],
+] as const)('of a watcher that started %s an undone deletion, the right alarms are open', async ([, since, open]) => {
+  const alarms = new OpenAlarms(async () => [{ id: 'pin-shop' }, { id: 'pin-pay' }, { id: 'end', undone: 'shop' }]);
+  const watches = new Map([['prod', watchOf(alarmOf('shop'), alarmOf('pay'))]]);
+  const found = (await alarms.of(watches, NOW, new Map([['prod', since]]))).get('prod');
+  expect(found).toMatchObject({ open: open.length, newest: { id: 'pay' } });
+});
+
 test('the stores of many clusters with alarms are read a few at a time, each in its turn', async () => {
   const asked: string[] = [];
   const alarms = new OpenAlarms(async (cluster) => {
     asked.push(cluster);
-    return ['pin-shop'];
+    return [{ id: 'pin-shop' }];
   });
   const watches = new Map(Array.from({ length: 12 }, (_, index) => [`c${index}`, watchOf(alarmOf('shop'))]));
   expect((await alarms.of(watches, NOW)).size).toBe(12);

@@ -1,6 +1,6 @@
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
-import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
+import { monotonicMs, stretched, withTimeout, type PinRecord } from '@etcd-ops/core';
 
 /**
  * The minimum interval between two reads of a cluster's pins, which protect backups from deletion. The limit is needed because each read
@@ -11,12 +11,15 @@ const CONCURRENT_READS_MAX = 8;
 /** How long a fleet report waits for the pins to be read from the store. If the store is slower, the next report uses the result. */
 const WAIT_MS = 500;
 
+type Pins = readonly Pick<PinRecord, 'id' | 'undone'>[];
 type Open = NonNullable<ClusterReport['deletions']>;
 
 interface PinReading {
   atMs: number;
   /** The ids of the pins that deletion alarms have created, and that no longer exist in the store. */
   released: ReadonlySet<string>;
+  /** The ids of the deletions that the store records as undone. */
+  undone: ReadonlySet<string | undefined>;
 }
 
 /**
@@ -25,17 +28,24 @@ interface PinReading {
  * pin was released, so this class reads the pins from the store and caches them.
  */
 export class OpenAlarms {
-  readonly #pinsOf: (cluster: string) => Promise<readonly string[]>;
+  readonly #pinsOf: (cluster: string) => Promise<Pins>;
   readonly #readings = new Map<string, PinReading>();
   readonly #beingRead = new Set<string>();
 
-  /** @param pinsOf Returns the ids of the pins of a cluster. */
-  constructor(pinsOf: (cluster: string) => Promise<readonly string[]>) {
+  /** @param pinsOf Returns the pins of a cluster. */
+  constructor(pinsOf: (cluster: string) => Promise<Pins>) {
     this.#pinsOf = pinsOf;
   }
 
-  /** Returns the open alarms of each cluster. An alarm stays open while its store is unreachable. */
-  async of(watches: ReadonlyMap<string, DeletionWatch>, nowMs: number): Promise<Map<string, Open>> {
+  /**
+   * Returns the open alarms of each cluster. An alarm stays open while its store is unreachable.
+   * @param watchedSince When each cluster's watcher started. The keys of an older alarm may have returned while another daemon was active.
+   */
+  async of(
+    watches: ReadonlyMap<string, DeletionWatch>,
+    nowMs: number,
+    watchedSince: ReadonlyMap<string, string | undefined> = new Map(),
+  ): Promise<Map<string, Open>> {
     const raised = new Map(
       [...watches]
         .map(([cluster, watch]) => [cluster, notUndone(watch, nowMs)] as const)
@@ -52,7 +62,9 @@ export class OpenAlarms {
     if (readings.length > 0) await withTimeout(Promise.all(readings), stretched(WAIT_MS), { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
-        const open = summarizeAlarms(this.#unreleased(cluster, alarms));
+        const [undone, sinceMs] = [this.#readings.get(cluster)?.undone, Date.parse(watchedSince.get(cluster) ?? '')];
+        const isUndone = ({ id, at }: DeletionAlarm): boolean => Date.parse(at) < sinceMs && undone?.has(id) === true;
+        const open = summarizeAlarms(this.#unreleased(cluster, alarms).filter((alarm) => !isUndone(alarm)));
         return open === undefined ? [] : [[cluster, open] as const];
       }),
     );
@@ -74,13 +86,20 @@ export class OpenAlarms {
    * before the alarm is raised. A missing pin must therefore have been released.
    */
   async #readPins(cluster: string, alarms: readonly DeletionAlarm[]): Promise<void> {
-    const reading: PinReading = { atMs: monotonicMs(), released: this.#readings.get(cluster)?.released ?? new Set() };
+    const reading: PinReading = {
+      released: new Set(),
+      undone: new Set(),
+      ...this.#readings.get(cluster),
+      atMs: monotonicMs(),
+    };
     this.#readings.set(cluster, reading);
     this.#beingRead.add(cluster);
     const pins = await this.#pinsOf(cluster).catch(() => undefined);
     this.#beingRead.delete(cluster);
     if (pins === undefined) return;
-    reading.released = new Set(alarms.flatMap(({ pin }) => (pin === undefined || pins.includes(pin) ? [] : [pin])));
+    const ids = new Set(pins.map(({ id }) => id));
+    reading.released = new Set(alarms.flatMap(({ pin }) => (pin === undefined || ids.has(pin) ? [] : [pin])));
+    reading.undone = new Set(pins.map(({ undone }) => undone));
   }
 }
 

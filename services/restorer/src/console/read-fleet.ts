@@ -163,7 +163,8 @@ export class FleetReader {
       BUS_READS,
     );
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
-    const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
+    const watchedSince = new Map(clusters.map(([{ name }, { owner }]) => [name, owner?.since]));
+    const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now(), watchedSince) : undefined;
     const lines = clusters
       .map(([spec, facts]) => ({
         ...toClusterReport(spec, facts, alarms?.get(spec.name)),

@@ -14,6 +14,7 @@ import {
 import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
+import { InheritedAlarms } from '../reconcile/inherited-alarms.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
 import { LASTING, type RepositorySource } from './repository-readings.ts';
 
@@ -44,6 +45,7 @@ export class RepositoryReader implements RepositorySource {
    * When a test restore was last requested. There are two entries: one for when a decryption key is available, and one for when it is not.
    */
   readonly #orderedMs = new Map<boolean, number>();
+  readonly #alarms = new InheritedAlarms();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /**
    * The state of the repository that the cheap checks (probes) compare against. It is set only if the last inspection left nothing to
@@ -83,7 +85,10 @@ export class RepositoryReader implements RepositorySource {
             this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
           }
         });
-      if (isChanged !== true) return reading;
+      const identities = (): Promise<Identities | undefined> => this.#loadIdentities(spec.name);
+      const { inventory } = contents;
+      const hasEndedAlarm = await this.#alarms.review({ spec, report, store, inventory, identities, signal });
+      if (isChanged !== true && !hasEndedAlarm) return reading;
       this.#listingAgeMs = 0;
       return (await this.#readWhole(spec, report, signal)).reading;
     } catch (error) {
