@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, findBinary, freePorts, missingBinary, spawnGuarded, tempDir } from '@etcd-ops/test-kit';
 import { parse, stringify } from 'yaml';
@@ -26,17 +26,25 @@ export class Prometheus {
   }
 }
 
+export type RunningPrometheus = Prometheus & AsyncDisposable & { setTargets(targets: readonly string[]): void };
+
 export function missingPrometheus(): string | undefined {
   return findBinary('prometheus') === undefined ? missingBinary('prometheus') : undefined;
 }
 
 /** Starts it with the configuration and the rules of deploy/prometheus; only the targets differ, and the interval is two seconds. */
-export async function startPrometheus(targets: readonly string[]): Promise<Prometheus & AsyncDisposable> {
+export async function startPrometheus(targets: readonly string[]): Promise<RunningPrometheus> {
   const program = findBinary('prometheus');
   if (program === undefined) throw new Error(missingBinary('prometheus'));
   const scratch = tempDir('etcd-ops-prometheus-');
   const [port] = await freePorts(1);
-  writeFileSync(scratch.file('prometheus.yml'), configurationFor(targets));
+  const setTargets = (next: readonly string[]): void => {
+    // Prometheus watches the file, so it must never see half of it.
+    writeFileSync(scratch.file('targets.new'), JSON.stringify([{ targets: next }]));
+    renameSync(scratch.file('targets.new'), scratch.file('targets.json'));
+  };
+  setTargets(targets);
+  writeFileSync(scratch.file('prometheus.yml'), configurationFor(scratch.file('targets.json')));
   const server = await spawnGuarded(
     program,
     [
@@ -64,16 +72,16 @@ export async function startPrometheus(targets: readonly string[]): Promise<Prome
     await stop();
     throw error;
   }
-  return Object.assign(new Prometheus(base), { [Symbol.asyncDispose]: stop });
+  return Object.assign(new Prometheus(base), { setTargets, [Symbol.asyncDispose]: stop });
 }
 
 interface Configuration {
   global: object;
   rule_files: string[];
-  scrape_configs: { dns_sd_configs?: unknown; static_configs?: unknown }[];
+  scrape_configs: { dns_sd_configs?: unknown }[];
 }
 
-function configurationFor(targets: readonly string[]): string {
+function configurationFor(targetsFile: string): string {
   const configuration = parse(readFileSync(join(FOLDER, 'prometheus.yml'), 'utf8')) as Configuration;
   const [{ dns_sd_configs: _, ...job } = {}, ...others] = configuration.scrape_configs;
   if (others.length > 0) throw new Error('deploy/prometheus/prometheus.yml has a job that this test does not know');
@@ -81,6 +89,6 @@ function configurationFor(targets: readonly string[]): string {
     ...configuration,
     global: { ...configuration.global, scrape_interval: '2s', evaluation_interval: '2s' },
     rule_files: configuration.rule_files.map((file) => join(FOLDER, file)),
-    scrape_configs: [{ ...job, static_configs: [{ targets }] }],
+    scrape_configs: [{ ...job, file_sd_configs: [{ files: [targetsFile] }] }],
   });
 }

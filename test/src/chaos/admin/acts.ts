@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Identities, type Random } from '@etcd-ops/core';
 import type { CliResult } from '../../fixture/index.ts';
-import { HARMLESS_ACTS } from './harmless-acts.ts';
 import { copyFolder, Host } from './host.ts';
 import type { Site } from './site.ts';
 
@@ -42,7 +41,6 @@ export const ACTS = {
   'reinstall-without-key': (site) => reinstall(site, { hasKey: false }),
   'reboot-slowly': ({ host }) => host.whileDown(() => delay(SLOW_REBOOT_MS)),
   'clone-first': (site, random) => startClone(site, { hasState: random.pick([true, false]), isFirst: true }),
-  ...HARMLESS_ACTS,
 } satisfies Record<string, Act>;
 
 export type ActName = keyof typeof ACTS;

@@ -4,32 +4,41 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findNatsServer } from '@etcd-ops/bus';
-import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
-import { Keys, UserShell, type CliResult, type RunningCli } from '../../fixture/index.ts';
+import { COMMAND_VARIABLES, startEtcd, type CertificateFiles, type TestEtcd } from '@etcd-ops/test-kit';
+import { Keys, UserShell, type CliOptions, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import { NO_FAULTS } from '../world/process-faults.ts';
+import type { Machine } from './harmless/machines.ts';
 
 export const DELTA_PERIOD_MS = 3_000;
-const WRITE_PERIOD_MS = 2_000;
+export const WRITE_PERIOD_MS = 2_000;
 /** The pause after which systemd would start a daemon that has exited. */
 const RESTART_MS = 15_000;
 /** The oracle reads the last writes within this time. */
 const SETTLE_MS = 2_000;
-export const UNDER_NAME = ['unshare', '--map-root-user', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"'];
 const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
 const NATS_SERVER = await findNatsServer();
 
-interface HostOptions {
+export interface HostOptions {
   name: string;
   /** The host's disk, which contains the folders `etcd` and `home`. */
   disk: string;
   variables: Record<string, string>;
   /** A program that runs the daemon. */
   through?: readonly string[];
+  /** The namespaces in which the daemon and all commands run. */
+  machine?: Machine;
+  /** The host's member, and the certificate for it. The default is a lone etcd on the host's disk. */
+  etcd?: TestEtcd;
+  client?: CertificateFiles;
+  httpPort?: number;
+  /** No application writes to etcd on this host. */
+  isQuiet?: boolean;
 }
 
-/** A machine with a lone etcd, an application that writes to it, and the daemon as `init` sets it up. */
+/** A machine with a member of etcd, an application that writes to it, and the daemon as `init` sets it up. */
 export class Host implements AsyncDisposable {
+  readonly name: string;
   readonly etcd: TestEtcd;
   readonly keys: Keys;
   readonly disk: string;
@@ -39,17 +48,23 @@ export class Host implements AsyncDisposable {
   container: string | undefined;
   /** The executable of an earlier release, which the next daemon runs. */
   executable: string | undefined;
+  clockOffsetMs = 0;
+  /** When the daemon was last told to stop cleanly while it was active. */
+  releasedMs = -Infinity;
+  isDown = false;
+  isMemberDown = false;
   readonly #options: HostOptions;
   readonly #runs: RunningCli[] = [];
   readonly #timers: NodeJS.Timeout[];
   #isEnabled = false;
-  #isWriting = true;
+  #isPaused = false;
   #writes = 0;
 
   private constructor(options: HostOptions, etcd: TestEtcd) {
     this.#options = options;
+    this.name = options.name;
     this.etcd = etcd;
-    this.keys = new Keys(etcd);
+    this.keys = new Keys(etcd, options.client);
     this.disk = options.disk;
     this.home = join(options.disk, 'home');
     this.configFile = join(this.home, 'config.yaml');
@@ -60,62 +75,85 @@ export class Host implements AsyncDisposable {
   }
 
   static async boot(options: HostOptions): Promise<Host> {
-    return new Host(options, await startEtcd({ dataDir: join(options.disk, 'etcd') }));
+    return new Host(options, options.etcd ?? (await startEtcd({ dataDir: join(options.disk, 'etcd') })));
   }
 
-  /** Returns a second machine with these settings, whose daemon backs up the same etcd. */
-  async addPeer(name: string, disk: string): Promise<Host> {
-    const peer = new Host({ ...this.#options, name, disk }, this.etcd);
-    peer.#isWriting = false;
-    peer.container = name;
+  /** Returns another machine with these settings, whose daemon backs up the same cluster. By default, it uses this host's member. */
+  async addPeer(own: Pick<HostOptions, 'name' | 'disk' | 'machine' | 'etcd' | 'httpPort'>): Promise<Host> {
+    const peer = new Host({ ...this.#options, httpPort: 0, isQuiet: true, ...own }, own.etcd ?? this.etcd);
     await mkdir(peer.home, { recursive: true });
     const settings = await readFile(this.configFile, 'utf8');
-    await writeFile(peer.configFile, settings.replace(join(this.home, '.local'), join(peer.home, '.local')));
+    await writeFile(
+      peer.configFile,
+      settings
+        .replace(join(this.home, '.local'), join(peer.home, '.local'))
+        .replace(this.etcd.endpoint, peer.etcd.endpoint),
+    );
     return peer;
   }
 
   /** Shifts the wall clock that etcd-ops sees on this host, including in the running daemon. */
   async setClock(clockOffsetMs: number): Promise<void> {
+    this.clockOffsetMs = clockOffsetMs;
     await writeFile(join(this.disk, 'faults.json'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
   }
 
   async run(words: readonly string[]): Promise<CliResult> {
-    return await this.#shell().run([...words, '--config', this.configFile], PATIENT_COMMAND);
+    // A short command needs the hook only for a wrong clock, and loading it takes CPU time.
+    const env = this.clockOffsetMs === 0 ? { NODE_OPTIONS: COMMAND_VARIABLES.NODE_OPTIONS } : {};
+    return await this.start(words, { ...PATIENT_COMMAND, env }).result;
+  }
+
+  start(words: readonly string[], options: CliOptions = {}): RunningCli {
+    const through = this.#options.machine?.(this.container) ?? [];
+    return this.#shell().start([...words, '--config', this.configFile], { through, ...options });
   }
 
   startDaemon(): void {
-    const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
-    const { container, executable } = this;
-    const { through = container === undefined ? [] : [...UNDER_NAME, container] } = this.#options;
+    const { through, httpPort = 0 } = this.#options;
+    const flags = ['--http', `127.0.0.1:${httpPort}`, '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
+    const { executable } = this;
     // Another release uses its own tools, but the current nats-server. An older nats-server must not open the files of a newer one.
     const env = executable === undefined ? {} : { ETCD_OPS_TOOLS_DIR: '', ETCD_OPS_NATS_SERVER: NATS_SERVER };
-    const words = ['snapshot', '--config', this.configFile, ...flags];
-    this.#runs.push(this.#shell().start(words, { through, executable, env }));
+    this.#runs.push(this.start(['snapshot', ...flags], { ...(through && { through }), executable, env }));
     this.#isEnabled = true;
   }
 
   async stopDaemon(signal?: NodeJS.Signals): Promise<void> {
+    if (this.role === 'active' && signal !== 'SIGKILL') this.releasedMs = Date.now();
     this.#isEnabled = false;
     await this.#runs.at(-1)?.stop(signal);
   }
 
+  freezeDaemon(): void {
+    this.#isPaused = true;
+    this.#runs.at(-1)!.child.kill('SIGSTOP');
+  }
+
   async pauseDaemon(ms: number): Promise<void> {
-    const { child } = this.#runs.at(-1)!;
-    child.kill('SIGSTOP');
+    this.freezeDaemon();
     await delay(ms);
-    child.kill('SIGCONT');
+    this.#runs.at(-1)!.child.kill('SIGCONT');
+    this.#isPaused = false;
+  }
+
+  /** Stops the member, does something, and starts the member again. */
+  async whileMemberDown(work: () => Promise<unknown>): Promise<void> {
+    this.isMemberDown = true;
+    await this.etcd.stop();
+    await work();
+    await this.etcd.restart();
+    this.isMemberDown = false;
   }
 
   /** Shuts the machine down, does something, and boots it again. */
   async whileDown(work: () => Promise<unknown>): Promise<void> {
     const wasEnabled = this.#isEnabled;
-    this.#isWriting = false;
+    this.isDown = true;
     await Promise.all([this.stopDaemon(), delay(SETTLE_MS)]);
-    await this.etcd.stop();
-    await work();
-    await this.etcd.restart();
+    await this.whileMemberDown(work);
     await delay(SETTLE_MS);
-    this.#isWriting = true;
+    this.isDown = false;
     if (wasEnabled) this.startDaemon();
   }
 
@@ -128,12 +166,15 @@ export class Host implements AsyncDisposable {
     return this.#runs.at(-1)?.errors() ?? '';
   }
 
-  get isActive(): boolean {
-    return (
-      this.errors()
-        .match(/Backing up|Standing by|stands by/g)
-        ?.at(-1) === 'Backing up'
-    );
+  /** What the daemon does now, according to its process and its log. */
+  get role(): 'active' | 'standby' | 'starting' | 'paused' | 'stopped' {
+    if (!this.#isEnabled || this.#runs.at(-1)!.child.exitCode !== null) return 'stopped';
+    if (this.#isPaused) return 'paused';
+    const last = this.errors()
+      .match(/Backing up|Standing by|stands by/g)
+      ?.at(-1);
+    if (last === undefined) return 'starting';
+    return last === 'Backing up' ? 'active' : 'standby';
   }
 
   log(): string {
@@ -152,14 +193,15 @@ export class Host implements AsyncDisposable {
   #shell(): UserShell {
     return new UserShell(this.home, {
       ...this.#options.variables,
-      NODE_OPTIONS: `--import ${FAULT_HOOK}`,
+      NODE_OPTIONS: `${COMMAND_VARIABLES.NODE_OPTIONS} --import ${FAULT_HOOK}`,
       ETCD_OPS_TEST_FAULTS: join(this.disk, 'faults.json'),
     });
   }
 
   /** Writes a new key. No key is written twice, so even one row from a diverged history stays visible in every later state. */
   #write(): void {
-    if (this.#isWriting) this.keys.put(`/${this.#options.name}/${++this.#writes}`, 'value').catch(() => undefined);
+    if (this.isDown || this.#options.isQuiet === true) return;
+    this.keys.put(`/${this.#options.name}/${++this.#writes}`, 'value').catch(() => undefined);
   }
 
   #supervise(): void {

@@ -1,23 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { notificationSchema } from '@etcd-ops/bus';
 import type { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
-import { expectHealthy } from '../../observe/expect-healthy.ts';
 import { describeVerdict, STATED_LAG_MS } from '../oracle/oracle.ts';
 import { ACTS, type ActName } from './acts.ts';
-import { HARMLESS_ACTS } from './harmless-acts.ts';
+import { eventsOf } from './harmless/places.ts';
 import { copyFolder } from './host.ts';
 import { startSite, type Site } from './site.ts';
 
 const STATUS_PAUSE_MS = 100_000;
 /** How long a round watches. Backups that stop silently contradict a heartbeat only after the stated lag, so this adds two heartbeats. */
-const WATCH_MS = STATED_LAG_MS + 60_000;
+export const WATCH_MS = STATED_LAG_MS + 60_000;
 /** The heartbeat counts as stopped after this time. It is normally sent every 30 s. */
-const SILENCE_MS = 90_000;
-/** After a clock was set back, this warning is true until the clock has caught up, which may take longer than a round. */
-const FUTURE_DATES = /dated in the future/;
-/** Matches the problem of a large clock step. No action corrects the clock, so this problem is expected until the round ends. */
-const LARGE_STEP = /the clock is off by -?(?:[6-9]\d|\d{3}) s/;
+export const SILENCE_MS = 90_000;
 
 export interface Outcome {
   /** `protected`: the heartbeat is called at the end. `alarmed`: it has stopped, and `status` agrees. */
@@ -39,23 +33,6 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
     if (isWell && !hasHeartbeat(site, Date.now() - SILENCE_MS)) {
       findings.push('status is well, but the heartbeat has stopped');
     }
-    if (acts.every((name) => name in HARMLESS_ACTS)) {
-      const isSkewed = transcript.some((line) => LARGE_STEP.test(line));
-      const isTrue = (line: string): boolean => FUTURE_DATES.test(line) || (isSkewed && line.includes('The clock of'));
-      const isAcceptable =
-        isWell ||
-        transcript
-          .at(-1)!
-          .match(/^(?:WARNING|CRITICAL).*/gm)
-          ?.every(isTrue) === true;
-      if (!isAcceptable) findings.push('status is not well after harmless acts');
-      const alerts = listAlerts(site).filter((alert) => !isSkewed || !alert.startsWith('clocks-differ'));
-      if (alerts.length > 0) findings.push(`harmless acts have paged somebody: ${alerts.join(', ')}`);
-      const targets = [site.host, ...site.peers];
-      const active = targets.find(({ isActive }) => isActive) ?? site.host;
-      const justified = ['future-dates', ...(isSkewed ? ['clocks-differ'] : [])];
-      await expectHealthy({ targets, run: (words) => active.run(words), justified });
-    }
     // Check the clone's role directly. Another alarm may suppress the clone's heartbeat, so the oracle would have nothing to check.
     if (/writes nothing to the repository|daemon +on clone/.test(transcript.at(-1)!)) {
       findings.push('a clone has displaced production');
@@ -64,7 +41,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
     findings.push(`the round broke off: ${String(error)}`);
   }
   const end = hasHeartbeat(site, Date.now() - SILENCE_MS) ? 'protected' : 'alarmed';
-  const hosts = [site.host, ...site.clones, ...site.peers];
+  const hosts = [site.host, ...site.clones];
   await Promise.all(hosts.map((host) => host.stopDaemon('SIGKILL')));
   const verdict = await site.oracle.verdict();
   findings.push(...verdict.findings);
@@ -96,11 +73,9 @@ async function playActs(
   random: Random,
   note: (text: string) => void,
 ): Promise<boolean> {
-  let hasProblem = false;
   const askStatus = async (): Promise<boolean> => {
     const { stdout, stderr } = await site.host.run(['status']);
     note(`status: ${stdout || stderr}`);
-    hasProblem = stdout.includes('CRITICAL');
     return site.oracle.noteStatus(stdout);
   };
   for (const name of acts) {
@@ -112,21 +87,18 @@ async function playActs(
   for (const endMs = Date.now() + WATCH_MS; Date.now() < endMs; isWell = await askStatus()) {
     await delay(Math.min(STATUS_PAUSE_MS, endMs - Date.now()));
   }
-  // A standby cannot confirm backups whose times come from a slow clock, so the host that has taken over is asked too.
-  for (const peer of hasProblem ? [] : site.peers) {
-    isWell ||= site.oracle.noteStatus((await peer.run(['status'])).stdout);
-  }
   return isWell;
 }
 
-function hasHeartbeat({ webhook }: Site, sinceMs: number): boolean {
+export function hasHeartbeat({ webhook }: Pick<Site, 'webhook'>, sinceMs: number): boolean {
   return webhook.calls.some(({ path, atMs }) => path === '/heartbeat' && atMs >= sinceMs);
 }
 
-function listAlerts({ webhook }: Site): string[] {
-  return webhook.calls
-    .filter(({ path }) => path === '/notify')
-    .flatMap(({ body }) => notificationSchema.parse(JSON.parse(body)).happenings)
-    .filter(({ what }) => what !== 'test')
+export function listAlerts(
+  { webhook }: Pick<Site, 'webhook'>,
+  isListed: (cluster?: string) => boolean = () => true,
+): string[] {
+  return eventsOf(webhook.calls)
+    .filter(({ cluster }) => isListed(cluster))
     .map(({ what, problem }) => (problem === undefined ? what : `${problem.id} ${problem.state}`));
 }

@@ -3,17 +3,23 @@ import { readFile, rm } from 'node:fs/promises';
 import { tempDir } from '@etcd-ops/test-kit';
 import { startS3Bucket, startWebhook, type CliResult } from '../../fixture/index.ts';
 import { Oracle } from '../oracle/oracle.ts';
-import { DELTA_PERIOD_MS, Host } from './host.ts';
+import { DELTA_PERIOD_MS, Host, type HostOptions } from './host.ts';
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
+interface SiteOptions {
+  host?: Partial<HostOptions>;
+  /** A program that runs the oracle's commands. */
+  through?: readonly string[];
+}
+
 /** Starts a bucket, a webhook receiver, the production host without backups, and the oracle that watches them. */
-export async function startSite(owned: AsyncDisposableStack) {
+export async function startSite(owned: AsyncDisposableStack, options: SiteOptions = {}) {
   const scratch = owned.use(tempDir('etcd-ops-admin-'));
   const s3 = owned.use(await startS3Bucket());
   const webhook = owned.use(await startWebhook());
   const host = owned.use(
-    await Host.boot({ name: 'production', disk: scratch.file('production'), variables: s3.variables }),
+    await Host.boot({ name: 'production', disk: scratch.file('production'), variables: s3.variables, ...options.host }),
   );
   const safe = { recoveryKey: '' };
   const oracle = owned.use(
@@ -23,6 +29,7 @@ export async function startSite(owned: AsyncDisposableStack) {
       webhook,
       deltaPeriodMs: DELTA_PERIOD_MS,
       recoveryKey: () => safe.recoveryKey,
+      through: options.through,
     }),
   );
 
@@ -43,5 +50,5 @@ export async function startSite(owned: AsyncDisposableStack) {
   };
   /** An earlier image of the production host's disk, and the recovery key that the settings on that disk refer to. */
   const image = { disk: scratch.file('image'), recoveryKey: '' };
-  return { owned, scratch, s3, webhook, host, clones: [] as Host[], peers: [] as Host[], safe, image, oracle, init };
+  return { owned, scratch, s3, webhook, host, clones: [] as Host[], safe, image, oracle, init };
 }

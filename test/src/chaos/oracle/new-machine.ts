@@ -23,13 +23,16 @@ export function copyObjects({ bucket }: Pick<S3Bucket, 'bucket'>) {
  * Follows the manual on an empty machine: `init`, `restore`, and a start of etcd. Returns the keys which that etcd serves.
  * @throws Error with the output of the step that has failed.
  */
-export async function restoreOnNewMachine({ objects, recoveryKey, cluster }: Remains): Promise<StoredKey[]> {
+export async function restoreOnNewMachine(
+  { objects, recoveryKey, cluster }: Remains,
+  through: readonly string[] = [],
+): Promise<StoredKey[]> {
   await using scratch = tempDir('etcd-ops-oracle-');
   await using s3 = await startS3Bucket();
   for (const [key, object] of objects) s3.bucket.write(key, object);
   const shell = new UserShell(scratch.file('home'), s3.variables);
   const run = (...words: string[]) =>
-    runCliOk([...words, '--config', scratch.file('config.yaml')], shell.options(PATIENT_COMMAND));
+    runCliOk([...words, '--config', scratch.file('config.yaml')], shell.options({ ...PATIENT_COMMAND, through }));
   const known = ['--bucket', 's3://backups', '--store-endpoint', s3.spec.endpoint];
   if (cluster !== undefined) known.push('--cluster-name', cluster);
   if (recoveryKey !== undefined) {

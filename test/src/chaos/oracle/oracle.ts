@@ -27,6 +27,8 @@ export interface OracleOptions {
   recoveryKey?: () => string;
   /** The cluster name. It is needed if the bucket has several clusters. */
   cluster?: string;
+  /** A program that runs the commands of the new machine. */
+  through?: readonly string[] | undefined;
 }
 
 export interface Verdict {
@@ -116,7 +118,7 @@ export class Oracle implements AsyncDisposable {
 
   async #refute(claim: Claim): Promise<string | undefined> {
     if (this.#lastRestore === undefined || !isSame(this.#lastRestore.remains, claim)) {
-      this.#lastRestore = { remains: claim, state: restoreOnNewMachine(claim) };
+      this.#lastRestore = { remains: claim, state: restoreOnNewMachine(claim, this.#options.through) };
     }
     const state = await this.#lastRestore.state;
     if (this.#states.heldUntilMs(state) === undefined) {

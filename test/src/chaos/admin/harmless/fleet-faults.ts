@@ -1,0 +1,90 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { SERVICE_NAMES } from '../../world/service-process.ts';
+import { BACKUP_MACHINE, LASTING, type FleetStage } from './fleet-stage.ts';
+import { newest, OF_LOSS, OF_REFUSAL, refuseUploads } from './host-faults.ts';
+import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
+import { limitsOn, RULES, WEBHOOK } from './places.ts';
+import { WATCHER_KEY_ID } from './services.ts';
+import type { Fault } from './stage.ts';
+import { WORKSTATION } from './workstation.ts';
+
+/** A watcher in a crash loop lives this long. It is too short for its requests to time out, so it records no failure. */
+const LIFE_MS = 10_000;
+const OF_NO_CAPTURE = ['not-stored', 'not-captured', 'service-missing', 'no-daemon', 'EtcdOpsNotCaptured'];
+const WITHOUT_CAPTURE = {
+  ids: OF_NO_CAPTURE,
+  clusters: LASTING,
+  limitsMs: {
+    ...limitsOn(BACKUP_MACHINE, UNSTORED_MS),
+    ...limitsOn(WORKSTATION, LEASE_MS),
+    [WEBHOOK]: UNSTORED_MS + NOTIFY_MS,
+    [RULES]: UNSTORED_MS + RULE_MS.problem,
+  },
+};
+
+/** The real faults of a fleet. */
+export const FLEET_FAULTS = {
+  'all-services-die': {
+    strike: ({ services }) => Promise.all(SERVICE_NAMES.map((name) => services.stop(name, 'SIGKILL'))),
+    ids: [...OF_NO_CAPTURE, 'EtcdOpsServiceDown'],
+    clusters: LASTING,
+    limitsMs: { ...limitsOn(BACKUP_MACHINE, 0), ...limitsOn(WORKSTATION, LEASE_MS), [RULES]: RULE_MS.down },
+    mayNotKnow: [`the console on ${BACKUP_MACHINE}`],
+  },
+  'watcher-hangs': { strike: startHangingWatcher, ...WITHOUT_CAPTURE },
+  'watcher-keeps-crashing': {
+    async strike(fleet) {
+      await startHangingWatcher(fleet);
+      const over = new AbortController();
+      const crashing = keepCrashing(fleet, over.signal);
+      fleet.owned.defer(async () => {
+        over.abort();
+        await crashing;
+      });
+    },
+    ...WITHOUT_CAPTURE,
+  },
+  'fleet-store-refuses': {
+    strike: ({ s3 }) => refuseUploads(s3),
+    ids: OF_REFUSAL,
+    clusters: [LASTING[0]],
+    limitsMs: {
+      ...limitsOn(BACKUP_MACHINE, 0),
+      ...limitsOn(WORKSTATION, LEASE_MS),
+      [WEBHOOK]: NOTIFY_MS,
+      [RULES]: RULE_MS.problem,
+    },
+  },
+  'fleet-full-is-deleted': {
+    strike({ s3, oracle }) {
+      oracle.noteDeletion();
+      return Promise.resolve(s3.bucket.remove(newest(s3, /^busy-1\/.*\/full\/.*\.db(?:\.zst|\.gz)?$/)));
+    },
+    ids: OF_LOSS,
+    clusters: [LASTING[0]],
+    limitsMs: {
+      ...limitsOn(BACKUP_MACHINE, PROBE_MS),
+      [WEBHOOK]: PROBE_MS + NOTIFY_MS,
+      [RULES]: PROBE_MS + RULE_MS.problem,
+    },
+  },
+} satisfies Record<string, Fault<FleetStage>>;
+
+/** Replaces the watcher with one that cannot finish the start of any capture, because the store never answers it. */
+async function startHangingWatcher({ services, s3 }: FleetStage): Promise<void> {
+  await services.stop('watcher', 'SIGKILL');
+  s3.server.faults.add({
+    matches: ({ headers }) => headers['authorization']?.includes(WATCHER_KEY_ID) === true,
+    times: Infinity,
+    effect: { kind: 'hold', until: new Promise(() => undefined) },
+  });
+  await services.start('watcher');
+}
+
+async function keepCrashing({ services }: FleetStage, signal: AbortSignal): Promise<void> {
+  while (await delay(LIFE_MS, true, { signal }).catch(() => false)) {
+    await services.stop('watcher', 'SIGKILL');
+    // The end of the round may kill the process during its start.
+    await services.start('watcher').catch(() => undefined);
+  }
+}

@@ -1,0 +1,128 @@
+import { writeFile } from 'node:fs/promises';
+import { eventually, freePorts, QUIET_SCHEDULE, startNats, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { enterUi } from '../../../console/start-ui.ts';
+import { Keys, runCliOk, startS3Bucket, startWebhook, UserShell, type S3Bucket } from '../../../fixture/index.ts';
+import { startPrometheus } from '../../../observe/prometheus.ts';
+import { Backlog } from '../../oracle/backlog.ts';
+import { Oracle } from '../../oracle/oracle.ts';
+import type { Truth } from '../../oracle/reports.ts';
+import { SERVICE_NAMES } from '../../world/service-process.ts';
+import { DELTA_PERIOD_MS, WRITE_PERIOD_MS } from '../host.ts';
+import { WAIT } from './host-stage.ts';
+import { UNSTORED_MS } from './limits.ts';
+import { Machines } from './machines.ts';
+import { placesOn, rulesPlace, webhookPlace, type Seat } from './places.ts';
+import { Services } from './services.ts';
+import { truthsOf, type Stage } from './stage.ts';
+import { setUpWorkstation, WORKSTATION } from './workstation.ts';
+
+export const BACKUP_MACHINE = 'the backup machine';
+/** No act removes these clusters, and the places that show only one cluster are asked about them. */
+export const LASTING = ['busy-1', 'idle-1'] as const;
+const OTHERS = ['busy-2', 'idle-2', 'idle-3', 'idle-4', 'idle-5', 'idle-6'];
+const EVENT_BYTES_MAX = 32 * 2 ** 20;
+
+export type FleetStage = Awaited<ReturnType<typeof startFleet>>;
+
+export interface FleetCluster {
+  etcd: TestEtcd;
+  s3: S3Bucket;
+}
+
+/** Starts a fleet, and a workstation. To spare the machine, all busy clusters share one etcd, and all idle clusters share another. */
+export async function startFleet(owned: AsyncDisposableStack) {
+  const scratch = owned.use(tempDir('etcd-ops-admin-'));
+  const machines = new Machines(scratch);
+  const s3 = owned.use(await startS3Bucket());
+  const webhook = owned.use(await startWebhook());
+  const nats = owned.use(await startNats());
+  const addEtcd = async (name: string): Promise<TestEtcd> => {
+    const [etcd] = await machines.startEtcd(name, 1, owned);
+    await new Keys(etcd!, machines.client).put(`/${name}`, 'value');
+    return etcd!;
+  };
+  const [busy, idle] = await Promise.all([addEtcd('busy'), addEtcd('idle')]);
+  const keys = new Keys(busy, machines.client);
+  const write = (): void => void keys.put(`/busy/${Date.now()}`, 'value').catch(() => undefined);
+  owned.adopt(setInterval(write, WRITE_PERIOD_MS), clearInterval);
+  const backlogs = LASTING.map((name) => {
+    const own = name.startsWith('busy') ? keys : new Keys(idle, machines.client);
+    return owned.use(new Backlog(name, s3.bucket, () => own.revision()));
+  });
+  const oracle = owned.use(
+    await Oracle.start({
+      keys,
+      s3,
+      webhook,
+      deltaPeriodMs: DELTA_PERIOD_MS,
+      cluster: LASTING[0],
+      through: machines.add('new-machine', { hasCertificates: false })(),
+    }),
+  );
+
+  const through = machines.add('backup-machine')();
+  const shell = new UserShell(scratch.file('operator'), s3.variables);
+  const run = (words: readonly string[]) => shell.run([...words, '--nats', nats.url], { through });
+  const clusters = new Map<string, FleetCluster>(
+    [...LASTING, ...OTHERS].map((name) => [name, { etcd: name.startsWith('busy') ? busy : idle, s3 }]),
+  );
+  const apply = async (): Promise<void> => {
+    const entries = [...clusters].map(([name, cluster]) => entryOf(name, cluster, machines));
+    await writeFile(scratch.file('clusters.yaml'), JSON.stringify({ clusters: entries }));
+    const words = ['apply', '--prune', '--config', scratch.file('clusters.yaml'), '--nats', nats.url];
+    await runCliOk(words, shell.options({ through }));
+  };
+  await apply();
+  const prometheus = owned.use(await startPrometheus([]));
+  const notifications = { webhook: { url: `${webhook.url}/notify` }, heartbeat: { url: `${webhook.url}/heartbeat` } };
+  const services = owned.use(
+    new Services({ scratch, s3, through, prometheus, notifications, natsUrl: nats.url, ports: await freePorts(12) }),
+  );
+  await Promise.all(SERVICE_NAMES.map((name) => services.start(name)));
+  await eventually(() => backlogs.every(({ hasFull }) => hasFull), WAIT);
+  // From then on, the last change of the idle clusters is older than the limit of `not-stored`.
+  const actsFromMs = Date.now() + UNSTORED_MS;
+
+  const ui = owned.use(await enterUi(shell.start(['ui', '--port', '0', '--nats', nats.url], { through })));
+  const seats = LASTING.map((cluster): Seat => {
+    const store = ['--bucket', 's3://backups', '--store-endpoint', s3.spec.endpoint, '--cluster-name', cluster];
+    const ofCheck = [...store, '--endpoints', clusters.get(cluster)!.etcd.endpoint, ...machines.tlsFlags];
+    const ask = (words: readonly string[]) => run(words[0] === 'check' ? [...words, ...ofCheck] : words);
+    return { machine: 'backup-machine', cluster, showsAll: true, run: ask, ui };
+  });
+  const workstation = await setUpWorkstation({ machines, scratch, s3, clusters: LASTING }, owned);
+  /** The problems that an act has made true for now. */
+  const caused = new Set<Truth>();
+  const stage: Stage = {
+    webhook,
+    oracle,
+    actsFromMs,
+    places: [
+      ...placesOn(BACKUP_MACHINE, () => seats),
+      ...placesOn(WORKSTATION, () => workstation),
+      webhookPlace(webhook),
+      rulesPlace(prometheus),
+    ],
+    truths: () => [...backlogs.flatMap(truthsOf), ...services.truths(), ...caused],
+    views: () => ({ targets: services.running(), run }),
+    askStatus: async () => (await run(['status', '--cluster-name', LASTING[0]])).stdout,
+    async end() {
+      await services[Symbol.asyncDispose]();
+      return services.logs();
+    },
+  };
+  return { ...stage, owned, s3, nats, busy, idle, clusters, services, caused, apply, addEtcd };
+}
+
+function entryOf(name: string, { etcd, s3 }: FleetCluster, { client }: Machines): object {
+  const { credentials: _, ...store } = s3.spec;
+  return {
+    name,
+    endpoints: etcd.endpoints,
+    tls: client,
+    store,
+    eventBytesMax: EVENT_BYTES_MAX,
+    snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: DELTA_PERIOD_MS },
+    proof: { schedule: QUIET_SCHEDULE },
+  };
+}

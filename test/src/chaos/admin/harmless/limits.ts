@@ -1,0 +1,28 @@
+/**
+ * The delays of etcd-ops 0.10, from its manual and its constants. They are copied instead of imported, so that a longer delay in the
+ * product fails the drill.
+ */
+import { DELTA_PERIOD_MS } from '../host.ts';
+
+/** A change may wait this long for its upload (docs/internals/DESIGN.md, Thresholds for reporting delays). */
+export const UNSTORED_MS = 180_000 + 3 * DELTA_PERIOD_MS;
+/** The lease in the bucket expires after three missed renewals (docs/SETTINGS.md, ETCD_OPS_WRITER_RENEW_MS). */
+export const LEASE_MS = 180_000;
+/** A standby takes over within this time after a clean stop (docs/operations/kubernetes.md). */
+export const HANDOVER_MS = 30_000;
+/** A watcher's claim on a cluster expires after this time (`OWNER_TTL_MS`). */
+export const CLAIM_MS = 20_000;
+/** The daemon probes the store this often while etcd is written to (docs/operations/monitoring.md). */
+export const PROBE_MS = 60_000;
+/** Most problems are sent to the webhook within this time (docs/operations/notifications.md). */
+export const NOTIFY_MS = 90_000;
+/** `for` of the rule EtcdOpsProblem, and of the rules EtcdOpsServiceDown and EtcdOpsNotCaptured. */
+export const RULE_MS = { problem: 180_000, down: 300_000 };
+/** This is added to every limit, for the polls between a fault and a place on a busy machine. */
+export const MARGIN_MS = 20_000;
+
+/**
+ * For how long a place may report a problem that has ended. The services' data is about ten seconds old, and the console keeps an answer
+ * for ten more. A notification ends after 15 s, and waits up to 10 s for its call. Prometheus scrapes, and then evaluates.
+ */
+export const LAG_MS = { command: 10_000, console: 20_000, webhook: 40_000, rules: 40_000 };
