@@ -14,6 +14,8 @@ export interface RequestFailure {
   /** The message from the server or library. Texts listed in `secrets` are removed from it before it is shown. */
   detail: string;
   requestId?: string | undefined;
+  /** A file that the SDK skipped because it may not read it, which may have caused the failure. */
+  unreadableFile?: string | undefined;
   /** Delay requested by the server. */
   retryAfterMs?: number | undefined;
   /** Texts to remove from messages. */
@@ -207,10 +209,18 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
   if (code === 'STORE_BUSY' && failure.retryAfterMs !== undefined) {
     return new StoreBusyError({ message, cause }, failure.retryAfterMs);
   }
+  const { unreadableFile: path } = failure;
+  const ofFile =
+    path === undefined
+      ? undefined
+      : {
+          en: `The file ${path} cannot be read: permission denied. Give this user permission to read it and to access its parent directories.`,
+          zh: `无法读取文件 ${path}：没有权限。请允许当前用户读取该文件并进入其所在目录。`,
+        };
   if (reason === 'CredentialsProviderError') {
-    return new NoCredentialsError({ message, cause, remedy: NAME_CREDENTIALS });
+    return new NoCredentialsError({ message, cause, remedy: ofFile ?? NAME_CREDENTIALS });
   }
-  const remedy = REMEDY_OF_REASON[reason];
+  const remedy = ofFile ?? REMEDY_OF_REASON[reason];
   const facts = ARCHIVED.includes(reason) ? { archived: reason } : {};
   return new EtcdOpsError(code, { message, cause, facts, ...(remedy === undefined ? {} : { remedy }) });
 }

@@ -3,7 +3,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { AzureServer, createAuthority, GcsServer, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import {
+  AzureServer,
+  createAuthority,
+  GcsServer,
+  S3Server,
+  tempDir,
+  type TempDir,
+  withoutRoot,
+} from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -58,6 +66,16 @@ describe("S3 with the SDK's chain", () => {
     server.accounts = [session('new'), ...(old === 'expired' ? [{ ...session('old'), expiresAtMs: 1 }] : [])];
     writeProfile(profile, 'new');
     expect(await store[call]('a')).toMatchObject(call === 'get' ? BODY : { bytes: 1 });
+  });
+
+  test('a file that this user may not read is named', async () => {
+    const store = await openS3();
+    await expect(store.put('a', BODY)).rejects.toMatchObject({ remedy: expect.stringContaining('Specify') });
+    writeFileSync(dir.file('credentials'), '', { mode: 0 });
+    using _ = withoutRoot();
+    await expect(store.put('a', BODY)).rejects.toMatchObject({
+      remedy: expect.stringContaining(`${dir.file('credentials')} cannot be read`),
+    });
   });
 
   test('a file that is missing, then wrong, then empty, works once it is right', async () => {

@@ -1,8 +1,9 @@
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadSharedConfigFiles } from '@smithy/core/config';
 import { systemErrorCode } from '../common/local-errors.ts';
+import { setVariables } from '../common/machine-env.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 
 /** Endpoint and region from the configuration of Amazon's SDKs. */
@@ -75,17 +76,20 @@ export async function configuredCaFile(environment: Environment): Promise<string
 }
 
 /**
- * Returns the configuration files that could have provided credentials or a CA, but that this user may not read. The SDK silently treats
+ * Returns a configuration file that could have provided credentials or a CA, but that this user may not read. The SDK silently treats
  * such a file as empty (`loadSharedConfigFiles` of @smithy/core).
  */
-export function unreadableConfiguration(environment: Environment, needed: 'credentials' | 'ca'): string[] {
-  const shared = (variable: string, name: string): string =>
-    nonEmpty(environment[variable]) ?? join(nonEmpty(environment['HOME']) ?? '', '.aws', name);
+export function findUnreadableConfiguration(needed: 'credentials' | 'ca'): string | undefined {
+  const environment = setVariables();
+  // A service may have no access to its home directory at all, and then expects nothing there.
+  const folder = join(environment['HOME'] ?? '/', '.aws');
+  const shared = (variable: string, name: string) =>
+    environment[variable] ?? (existsSync(folder) ? join(folder, name) : []);
   const paths =
     needed === 'ca'
-      ? [nonEmpty(environment['AWS_CA_BUNDLE']) ?? []].flat()
-      : [shared('AWS_SHARED_CREDENTIALS_FILE', 'credentials'), shared('AWS_CONFIG_FILE', 'config')];
-  return paths.filter((path) => {
+      ? [environment['AWS_CA_BUNDLE'] ?? []].flat()
+      : [shared('AWS_SHARED_CREDENTIALS_FILE', 'credentials'), shared('AWS_CONFIG_FILE', 'config')].flat();
+  return paths.find((path) => {
     try {
       closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
       return false;

@@ -11,7 +11,7 @@ import { unlessAborted } from '../common/part-reader.ts';
 import { NoCredentialsError, storeFailure } from '../common/store-failures.ts';
 import type { CachedCredentials, RequestOptions } from '../remote/remote-bucket.ts';
 import { createS3Client } from './s3-client.ts';
-import { unreadableConfiguration } from './s3-configured.ts';
+import { findUnreadableConfiguration } from './s3-configured.ts';
 import { readS3Failure, type S3Failure } from './s3-errors.ts';
 import { findPlace } from './s3-find-place.ts';
 import { s3Places, type S3Place } from './s3-places.ts';
@@ -167,9 +167,8 @@ export class S3Connection {
     const described = { ...failure, action, store: this.description, secrets: this.#secrets };
     const error = storeFailure(described);
     const needed = error instanceof NoCredentialsError ? 'credentials' : error.code === 'STORE_TLS' ? 'ca' : undefined;
-    const [path] = needed === undefined ? [] : unreadableConfiguration(this.#environment, needed);
-    if (path === undefined) return error;
-    return storeFailure({ ...described, detail: `${path} cannot be read (EACCES). ${failure.detail}` });
+    const unreadableFile = needed && findUnreadableConfiguration(needed);
+    return unreadableFile === undefined ? error : storeFailure({ ...described, unreadableFile });
   }
 
   /**
