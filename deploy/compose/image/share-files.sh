@@ -6,9 +6,11 @@
 project=$1
 shift
 
-# These files hold no secrets. Prometheus and Grafana read them as users of their own.
+# The configuration that we ship has no secrets, and Prometheus and Grafana read it as users of their own. Other files, such as a password
+# that the user has added, keep their permissions.
 for folder in prometheus grafana compose; do
-  [ ! -d "$project/$folder" ] || chmod -R a+rX "$project/$folder"
+  [ -d "$project/$folder" ] || continue
+  find "$project/$folder" \( -type d -o -type f \( -name '*.y*ml' -o -name '*.json' -o -name endpoints \) \) -exec chmod a+rX {} +
 done
 
 # Runs a `find` action on the files and directories below $1 that user 1000 cannot read.
@@ -16,8 +18,8 @@ find_unreadable() {
   top=$1
   shift
   find "$top" ! -uid 1000 \( \
-    -type f ! -perm -o=r ! \( -gid 1000 -perm -g=r \) -o \
-    -type d ! -perm -o=rx ! \( -gid 1000 -perm -g=rx \) \) "$@"
+    -type f ! \( -gid 1000 -perm -g=r -o ! -gid 1000 -perm -o=r \) -o \
+    -type d ! \( -gid 1000 -perm -g=rx -o ! -gid 1000 -perm -o=rx \) \) "$@"
 }
 
 # These directories hold secrets, so only the services' group gets access. On the host, the same group ID may belong to another user, so the

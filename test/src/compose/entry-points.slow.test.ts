@@ -12,7 +12,12 @@ const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
 describe('the entry points of Compose', skipFor(isRoot ? undefined : 'they need root on Linux'), () => {
   /** Creates a project with files of the given mode, shares them, and returns the group and mode of some paths. */
   function share(project: string, mode: number): Record<string, string> {
-    const files = ['prometheus/prometheus.yml', 'grafana/dashboards/a.json', 'keys/writers/prod/tls.key'];
+    const files = [
+      'prometheus/prometheus.yml',
+      'prometheus/password',
+      'grafana/dashboards/a.json',
+      'keys/writers/prod/tls.key',
+    ];
     for (const file of files) {
       mkdirSync(dirname(join(project, file)), { recursive: true, mode: mode | ((mode & 0o444) >> 2) });
       writeFileSync(join(project, file), '', { mode });
@@ -29,6 +34,7 @@ describe('the entry points of Compose', skipFor(isRoot ? undefined : 'they need 
     expect(share(project.path, mode)).toEqual({
       '.': '0 700',
       'prometheus/prometheus.yml': '0 644',
+      'prometheus/password': `0 ${mode.toString(8)}`,
       'grafana/dashboards': '0 755',
       'grafana/dashboards/a.json': '0 644',
       'keys/writers': '1000 750',
