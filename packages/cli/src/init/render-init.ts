@@ -68,6 +68,8 @@ const EN = {
   credentials: 'the credentials of the store',
   command: 'this command, which also sets up the other hosts (with sudo) and your workstation:',
   kubernetes: 'The certificates and the encryption keys of Kubernetes are not in etcd. Keep a copy of them, too.',
+  heartbeat:
+    'If all hosts are lost, no daemon is left to send an alert. To be notified of that too, create a heartbeat in an external monitor such as Healthchecks.io, and run this on each host with its URL:',
   next: 'Next:',
   warning: 'WARNING: ',
 };
@@ -124,6 +126,8 @@ const TEXTS: Record<Language, typeof EN> = {
     credentials: '存储的凭证',
     command: '下面这条命令；它也用于设置其他主机（需 sudo）和你的工作站：',
     kubernetes: 'Kubernetes 的证书与加密密钥不在 etcd 中，也请另存一份。',
+    heartbeat:
+      '若所有主机都丢失，就没有守护进程能发出告警。要在这种情况下也收到通知，请在 Healthchecks.io 等外部监控中创建一个心跳，并在每台主机上用它的 URL 运行：',
     next: '下一步：',
     warning: '警告：',
   },
@@ -250,6 +254,9 @@ export function renderOutcome(
       ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
+    result.role === 'host' &&
+      !draft.has('heartbeatUrlFile') &&
+      `${texts.heartbeat}\n    ${line('etcd-ops', 'init', ...config, '--heartbeat-url', 'URL')}`,
     // Repeat the warnings about values that were not saved. Otherwise the success message could suggest that they were saved.
     ...draft.notTaken.map((note) => renderWarning(note[language], language)),
   ]
