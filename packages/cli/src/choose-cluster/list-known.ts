@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError, isEtcdOpsError, readValue } from '@etcd-ops/core';
 import {
@@ -98,7 +98,11 @@ export function fleetOfEnvironment({ environment }: Host): NatsOptions | undefin
   return options['nats'] === undefined ? undefined : options;
 }
 
-async function readAll(sources: readonly Source[], { tell }: Host): Promise<KnownClusters> {
+function ownsFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).uid === process.getuid?.();
+}
+
+async function readAll(sources: readonly Source[], { tell, service }: Host): Promise<KnownClusters> {
   const found = new Map<string, KnownCluster>();
   let isComplete = true;
   for (const { name, read } of sources) {
@@ -113,6 +117,8 @@ async function readAll(sources: readonly Source[], { tell }: Host): Promise<Know
       if (!isOfSystem && !isEtcdOpsError(error) && !(error instanceof UsageError)) throw error;
       isComplete = false;
       const [cause, sudo] = [describeError(error), isOfSystem && 'code' in error && error.code === 'EACCES'];
+      // `init` runs its test commands as the service's user, who is not meant to read the settings of the units.
+      if (sudo && ownsFolder(service.state)) continue;
       tell({
         en: `The clusters of ${name} cannot be listed${sudo ? ' without sudo' : `: ${cause}`}`,
         zh: sudo ? `需要 sudo 才能得知 ${name} 的集群` : `无法得知 ${name} 的集群：${cause}`,
